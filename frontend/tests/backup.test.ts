@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { isCopyOf, parseNotebook } from "../src/extension/backup_content";
+import { strToU8, zipSync } from "fflate";
+import { readSavedFile, writeArchive } from "../src/extension/backup_archive";
+import { includesWork, isCopyOf, parseNotebook } from "../src/extension/backup_content";
 
 const formatNotebook = (cell: unknown) =>
   JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] });
@@ -39,4 +41,47 @@ test("an edited lesson is a copy, but another lesson or language is not", () => 
   const lesson = readLesson("en/01-failover");
   assert.ok(isCopyOf({ ...lesson, cells: lesson.cells.slice(0, -3) }, lesson));
   for (const name of ["ja/01-failover", "en/07-quorum"]) assert.ok(!isCopyOf(readLesson(name), lesson), name);
+});
+
+test("a notebook includes the work of its earlier versions only", () => {
+  const create = (changes?: object) => ({ metadata: { hasim_record: { changes } } }) as never;
+  const others = [{ a: 2 }, { a: 1, b: 1 }, { a: 3 }, { c: 1 }, undefined];
+  const results = others.map((changes) => includesWork(create({ a: 2, b: 1 }), create(changes)));
+  assert.deepEqual(results, [true, true, false, false, false]);
+});
+
+const NOTEBOOK = formatNotebook(CELL);
+const readArchive = (data: Uint8Array<ArrayBuffer>) => readSavedFile(new File([data], "work.zip"));
+const addEntry = (name: string, text: string) => zipSync({ "a.ipynb": strToU8(NOTEBOOK), [name]: strToU8(text) });
+
+test("an archive has the paths and the contents that were written", async () => {
+  const lesson = readFileSync("../notebooks/ja/01-failover.ipynb", "utf8");
+  const texts = new Map([
+    ["ja/01-failover.ipynb", lesson],
+    ["課題 1.ipynb", NOTEBOOK],
+  ]);
+  const expected = [...texts].map(([path, text]) => ({ path, content: parseNotebook(text) }));
+  assert.deepEqual(await readArchive(writeArchive(texts)), expected);
+});
+
+test("an archive is rejected wherever it is cut off, and if any notebook in it is damaged", async () => {
+  const data = addEntry("b.ipynb", NOTEBOOK);
+  for (let length = 0; length < data.length; length++)
+    await assert.rejects(readArchive(data.slice(0, length)), { reason: "wrongFile" }, `${length} bytes`);
+  await assert.rejects(readArchive(addEntry("b.ipynb", NOTEBOOK.slice(0, -1))), { reason: "wrongFile" });
+});
+
+test("an archive with a path outside its folder is rejected", async () => {
+  for (const name of ["../b.ipynb", "a/../../b.txt", "/b.ipynb", "..\\b.ipynb", "\\b.ipynb", "C:b.ipynb"])
+    await assert.rejects(readArchive(addEntry(name, NOTEBOOK)), { reason: "escapingFile" }, name);
+});
+
+test("a large notebook is rejected, whatever size its archive declares", async () => {
+  const text = NOTEBOOK + " ".repeat(16 * 2 ** 20);
+  await assert.rejects(readSavedFile(new File([text], "a.ipynb")), { reason: "largeFile" });
+  const data = zipSync({ "a.ipynb": strToU8(text) });
+  const view = new DataView(data.buffer);
+  for (let offset = 0; offset <= data.length - 4; offset++)
+    if (view.getUint32(offset, true) === text.length) view.setUint32(offset, NOTEBOOK.length, true);
+  await assert.rejects(readArchive(data), { reason: "largeFile" });
 });

@@ -2,7 +2,7 @@
 
 import os
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
@@ -41,6 +41,8 @@ class PageState:
     service: str = ""
     """The kind of server that the page sees: "hub" or "local"."""
     server_url: str = ""
+    browser_records: Sequence[object] = ()
+    """The records in the browser's copies of this folder's notebooks, as untrusted JSON data."""
 
 
 CELL = CellState()

@@ -90,6 +90,11 @@ def mark_saved(version: object) -> None:
     RECORD.mark_saved(version)
 
 
+def set_browser_records(records: list[object]) -> None:
+    """Note the records of the copies that the browser has of the notebooks in this folder, for the course index."""
+    PAGE.browser_records = records
+
+
 def switch_to_backup(file: str) -> None:
     """Continue from the backup that the page's notice names."""
     RECORD.switch_to_backup(file)
@@ -186,6 +191,7 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
         report_history,
         report_state,
         resend_widgets,
+        set_browser_records,
         skip_card,
         switch_to_backup,
         update_lesson,

@@ -337,9 +337,12 @@ class RecordKeeper:
         display_output(bundle, display_id=self._display_ids[prefixes], update=update)
 
 
-def read_done_keys(folder: Path) -> list[str]:
-    """List the keys of the finished cards of all notebooks in an autosave folder, with the most recent one last."""
-    found = []
+def read_done_keys(folder: Path, browser_records: Sequence[object] = ()) -> list[str]:
+    """List the keys of the finished cards in an autosave folder and in the browser, with the most recent one last."""
+    found: list[tuple[float, list[str]]] = []
+    for data in browser_records:
+        record = parse_copy(data).record
+        found.append((record.changed_at, list(record.select(DONE_PREFIX).answers)))
     for path in folder.glob(f"*{RECORD_SUFFIX}"):
         with suppress(OSError, ValueError):
             record = NotebookRecord.from_json(load_json(read_text(str(path), regular_only=True)))

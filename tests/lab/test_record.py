@@ -2,6 +2,7 @@
 
 import json
 import os
+from itertools import permutations
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -225,6 +226,40 @@ def test_links_in_the_autosave_folder_are_not_followed(tmp_path: Path, exists: b
         file.symlink_to(target)
     assert "MONDAY" in open_board(path, "TUESDAY")[1]
     assert target.read_text("utf-8") == HEADER if exists else not target.exists()
+
+
+def test_index_counts_the_copies_in_the_browser_in_the_order_of_their_last_change(tmp_path: Path) -> None:
+    write_record(tmp_path / "b.ipynb", NotebookRecord(answers={"done:b": True}).to_json())
+    RecordPage(tmp_path / "b.ipynb")
+    os.utime(next(tmp_path.glob(".hasim/b.*")), (1.1e9, 1.1e9))
+    later = NotebookRecord(answers={"done:c": True, "predict:c": 1}, changed_at=1_200_000_000)
+    earlier = NotebookRecord(answers={"done:a": True}, changed_at=1_000_000_000)
+    records = [later.to_json(), None, "damaged", {"version": 1, "changed_at": "now"}, earlier.to_json()]
+    assert read_done_keys(tmp_path / ".hasim", records) == ["done:a", "done:b", "done:c"]
+
+
+@pytest.mark.parametrize("stems", list(permutations(["a.b", "a_b", "a b"], 2)), ids="+".join)
+def test_notebooks_with_similar_names_have_separate_autosaves(tmp_path: Path, stems: tuple[str, str]) -> None:
+    first, second = (tmp_path / f"{stem}.ipynb" for stem in stems)
+    work(first, "SAVED").type_command("UNSAVED")
+    other = RecordPage(second)
+    assert (other.record, other.backup) == (None, None)
+    assert "UNSAVED" in RecordPage(first).record["sessions"]["cell"]
+
+
+@pytest.mark.parametrize("stems", [["a.b"], ["a_b", "a.b"], ["a.b", "a_b"], ["a b", "a.b"]], ids="+".join)
+def test_autosaves_with_an_old_name_resume_in_their_own_notebook(tmp_path: Path, stems: list[str]) -> None:
+    """The notebooks are opened in the order of `stems`, and only "a.b" has work."""
+    old, new = tmp_path / "old", tmp_path / "new"  # A process looks for old names only once in each folder.
+    work(old / "a_b.ipynb", "SAVED").type_command("UNSAVED")
+    (old / "a_b.ipynb").rename(old / "a.b.ipynb")
+    old.rename(new)
+    for stem in set(stems) - {"a.b"}:
+        write_record(new / f"{stem}.ipynb", None)
+    pages = {stem: RecordPage(new / f"{stem}.ipynb") for stem in stems}
+    assert [page.backup for page in pages.values()] == [None] * len(stems)
+    assert [stem for stem, page in pages.items() if page.record] == ["a.b"]
+    assert "UNSAVED" in pages["a.b"].record["sessions"]["cell"]
 
 
 def test_index_has_the_progress_of_a_carried_notebook_and_opening_does_not_reorder_it(tmp_path: Path) -> None:

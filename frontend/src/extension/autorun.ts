@@ -7,8 +7,11 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { isRunning } from "../private_api";
+import { onWorkRestored } from "./backup";
+import type { Connection } from "./connection";
+import { isIndex, sendProgress } from "./index_progress";
 import type { LessonFlow } from "./lesson_flow";
-import { isBuiltLesson, isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
+import { isBuiltLesson, listOutputs, waitUntilInFront } from "./notebooks";
 import { RECORD_KEY } from "./record";
 import type { Resumer } from "./resume";
 import { isFromLink } from "./share_link";
@@ -20,18 +23,23 @@ export const isCourseServer = (): boolean => PageConfig.getOption("hasimAutorun"
 export async function attachAutorun(
   app: JupyterFrontEnd,
   panel: NotebookPanel,
+  connection: Connection,
   resumer: Resumer,
   flow: LessonFlow,
   ready: Promise<void>,
 ): Promise<void> {
-  if (!isCourseServer() && !isFromLink(panel.context.path)) return;
+  const updateProgress = () => sendProgress(panel, connection, app.serviceManager.contents).catch(console.warn);
+  // The index needs the browser's copies even where the learner runs its cell, and again in each new kernel.
+  connection.statusChanged.connect((_, status) => status === "connected" && updateProgress(), panel);
+  if (connection.status === "connected") void updateProgress();
+  const isEnabled = isCourseServer() || isFromLink(panel.context.path);
   const { content: notebook, context } = panel;
-  const listSources = () => [...context.model.cells].filter(isCodeCell).map((cell) => cell.sharedModel.getSource());
-  const isIndex = () => listSources()[0]?.endsWith("; show_progress()");
   const isUntouched = () => !listOutputs(context.model).length && !context.model.getMetadata(RECORD_KEY);
-  const shouldRun = () => !panel.isDisposed && (isIndex() || isUntouched()) && !notebook.widgets.some(isRunning);
+  const shouldRun = () =>
+    isEnabled && !panel.isDisposed && (isIndex(panel) || isUntouched()) && !notebook.widgets.some(isRunning);
 
   async function run(): Promise<void> {
+    await updateProgress();
     if (!shouldRun() || !(flow.isLesson || isBuiltLesson(panel))) return;
     const report = await resumer.requestReport();
     if (!report?.kinds[0]) return;
@@ -41,7 +49,8 @@ export async function attachAutorun(
 
   await Promise.all([ready, panel.sessionContext.ready, panel.revealed]);
   app.shell.currentChanged?.connect((_, { newValue }) => {
-    if (newValue === panel && isIndex()) void run();
+    if (newValue === panel && isIndex(panel)) void run();
   }, panel);
+  onWorkRestored(panel, () => isIndex(panel) && run());
   await run();
 }

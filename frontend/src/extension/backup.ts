@@ -1,28 +1,36 @@
 // Keeps a copy of the learner's notebook in the browser, and continues from it or from a downloaded file on a new server.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
-import { Dialog, showDialog, ToolbarButton } from "@jupyterlab/apputils";
+import { Dialog, showDialog } from "@jupyterlab/apputils";
 import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
+import { UUID } from "@lumino/coreutils";
+import { Signal } from "@lumino/signaling";
 import { Widget } from "@lumino/widgets";
-import { createBox, createElement } from "../dom";
+import { createBox, createButton, createElement } from "../dom";
+import { FileError, isArchive, readSavedFile, type SavedNotebook } from "./backup_archive";
 import { hasWork, isCopyOf, listExtraCells, parseNotebook } from "./backup_content";
+import { checkCopies, isCopyForFile } from "./backup_copies";
+import { downloadWork } from "./backup_download";
 import { MESSAGES } from "./backup_messages";
 import { attachOfflineNotice, attachStaleNotice } from "./backup_offline";
+import { type Outcome, type RestoreTarget, restoreNotebooks } from "./backup_restore";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
 import type { FileGuard } from "./file_guard";
 import { getLanguage, saveNewNotebook } from "./notebooks";
-import { getRealPath, getUser, isFolderTemporary } from "./real_file";
+import { getRealPath, getUser } from "./real_file";
 import { getRecordState } from "./record_state";
 import type { LessonUpdater } from "./updates";
 
 const COPY_DELAY_MS = 2000;
+const DOWNLOAD_COMMAND = "hasim:download-work";
 const OPEN_COMMAND = "hasim:continue-from-file";
 const DELETE_COMMAND = "hasim:delete-browser-copies";
 
-const backups = new WeakMap<Widget, Backup>();
+const backups = new Map<Widget, Backup>();
+const workRestored = new Signal<object, void>({});
 let isCopyingEnabled = true;
 
 class Backup {
@@ -31,7 +39,7 @@ class Backup {
 
   constructor(
     private readonly app: JupyterFrontEnd,
-    private readonly panel: NotebookPanel,
+    readonly panel: NotebookPanel,
     private readonly guard: FileGuard,
     private readonly updater: LessonUpdater,
     private readonly restore: () => Promise<void>,
@@ -56,7 +64,7 @@ class Backup {
     await writeCopy(key, this.model.toString()).catch(console.warn); // without storage, the download still works
   }
 
-  /** Copy the notebook soon after each change, and at once when the page is hidden. */
+  /** Copy the notebook soon after each change or save, and at once when the page is hidden. */
   copyOnChange(): void {
     const flush = () => void this.flush();
     const schedule = () => {
@@ -65,6 +73,7 @@ class Backup {
     };
     this.model.contentChanged.connect(schedule, this.panel);
     this.model.metadataChanged.connect(schedule, this.panel);
+    this.panel.context.saveState.connect((_, state) => state === "completed" && schedule(), this.panel);
     document.addEventListener("visibilitychange", flush);
     this.panel.disposed.connect(() => document.removeEventListener("visibilitychange", flush));
   }
@@ -72,9 +81,10 @@ class Backup {
   /** Show "Continue from file" in the toolbar until the learner starts working. The File menu always has it. */
   addToolbarButton(): void {
     if (hasWork(this.model)) return;
-    const { openFile: label, openFileTip: tooltip } = this.messages;
-    const button = new ToolbarButton({ label, tooltip, onClick: () => this.chooseFile() });
-    button.addClass("hasim-backup-open");
+    // Jupyter's ToolbarButton has `aria-pressed` without a role that allows it.
+    const node = createButton("hasim-backup-open", this.messages.openFile, () => this.chooseFile());
+    node.title = this.messages.openFileTip;
+    const button = new Widget({ node: createBox("", node) });
     const { toolbar } = this.panel;
     if (!toolbar.insertAfter("cellType", OPEN_COMMAND, button)) toolbar.addItem(OPEN_COMMAND, button);
     this.model.metadataChanged.connect(() => button.setHidden(hasWork(this.model)), button);
@@ -86,8 +96,7 @@ class Backup {
     if (getRecordState(panel.context).unsavedJson) return; // the kernel is about to restore it
     const { path, contentsModel } = panel.context;
     const stored = await listCopies(getUser(), getRealPath(path)).catch((): CopyKey[] => []);
-    // A folder that lasts keeps the learner's file. If another file has taken its place, the copy is not for that one.
-    const copies = stored.filter(([, , , , time]) => isFolderTemporary() || time === contentsModel?.last_modified);
+    const copies = stored.filter((key) => isCopyForFile(key, contentsModel));
     if (!copies.length || panel.isDisposed || hasWork(this.model)) return;
     await panel.sessionContext.ready;
     if (!(await this.guard.verify())) return;
@@ -121,29 +130,98 @@ class Backup {
     }
   }
 
+  readonly download = () => {
+    const openPanels = [...backups.values()].map(({ panel }) => panel);
+    downloadWork(this.panel, openPanels).catch(this.reportFailure);
+  };
+
+  /** Safari extracts an archive after downloading it, so the learner can choose several files. */
   chooseFile(): void {
-    const input = Object.assign(document.createElement("input"), { type: "file", accept: ".ipynb" });
-    input.onchange = () => input.files?.[0] && this.openFile(input.files[0]).catch(this.reportFailure);
+    const options = { type: "file", accept: ".zip,.ipynb", multiple: true };
+    const input = Object.assign(document.createElement("input"), options);
+    input.onchange = () => this.openFiles([...(input.files ?? [])]).catch(this.reportFailure);
     input.click();
   }
 
-  private async openFile(file: File): Promise<void> {
-    const notebook = parseNotebook(await file.text());
-    if (!notebook) return this.showError(this.messages.wrongFile(file.name));
-    await this.continueFrom(notebook, file.name);
+  /** Continue from the files, or change nothing if any of them cannot be used. */
+  private async openFiles(files: File[]): Promise<void> {
+    const notebooks: SavedNotebook[] = [];
+    for (const file of files) {
+      try {
+        notebooks.push(...(await readSavedFile(file)));
+      } catch (error) {
+        if (!(error instanceof FileError)) throw error;
+        return this.showError(this.messages[error.reason](file.name));
+      }
+    }
+    if (files.length > 1 || files.some(isArchive)) await this.continueFromAll(notebooks);
+    else if (notebooks.length) await this.continueFrom(notebooks[0].content, notebooks[0].path);
+  }
+
+  /** Put each notebook in its place, and list what became of it. */
+  private async continueFromAll(notebooks: SavedNotebook[]): Promise<void> {
+    const { app, messages, panel } = this;
+    if (!(await this.confirmServer())) return;
+    const target: RestoreTarget = {
+      contents: app.serviceManager.contents,
+      folder: PathExt.dirname(panel.context.path),
+      findOpen: (path) => [...backups.values()].find((each) => each.panel.context.path === path)?.describe(),
+      keepCopy: (path, content) => this.keepCopy(path, content).catch(console.warn),
+    };
+    const outcomes = await restoreNotebooks(target, notebooks);
+    app.shell.activateById(panel.id);
+    workRestored.emit();
+
+    const formatOutcome = ({ path, kind }: Outcome) =>
+      `${PathExt.relative(target.folder, path)}: ${messages.outcomes[kind]}`;
+    const list = createElement("ul", "hasim-backup-outcomes");
+    list.append(...outcomes.map((outcome) => createElement("li", "", formatOutcome(outcome))));
+    const body = new Widget({ node: createBox("", list) });
+    await showDialog({ title: messages.restoredTitle, body, buttons: [Dialog.okButton({ label: messages.close })] });
+  }
+
+  /** Return the content of this notebook, and a function that replaces it. */
+  private describe() {
+    const load = async ({ content, path }: SavedNotebook) => {
+      this.app.shell.activateById(this.panel.id);
+      await this.panel.sessionContext.ready;
+      await this.load(await this.updater.updateContent(content, path));
+    };
+    return { content: this.model.sharedModel.toJSON(), load };
+  }
+
+  /** Copy a notebook that is not open to the browser, so that the index counts it and the next download has it. */
+  private async keepCopy(path: string, content: INotebookContent): Promise<void> {
+    if (!isCopyingEnabled || !hasWork(content)) return;
+    const file = await this.app.serviceManager.contents.get(path, { content: false });
+    const key: CopyKey = [getUser(), getRealPath(path), UUID.uuid4(), Date.now(), file.last_modified];
+    await writeCopy(key, JSON.stringify(content));
+  }
+
+  /** Return whether the page may write to its server. A stale page already says why it may not. */
+  private async confirmServer(): Promise<boolean> {
+    if (await this.guard.confirmServer()) return true;
+    if (!this.guard.isStale) await this.showError(this.messages.offline);
+    return false;
   }
 
   /** Load earlier work into this panel. If the panel has other work or another lesson, open a new one instead. */
   private async continueFrom(saved: INotebookContent, name: string): Promise<void> {
-    const { content, context, sessionContext } = this.panel;
-    await sessionContext.ready;
-    if (!(await this.guard.verify())) return;
+    await this.panel.sessionContext.ready;
+    if (!(await this.confirmServer())) return;
     const notebook = await this.updater.updateContent(saved, name);
     const current = this.model.sharedModel.toJSON();
     if (hasWork(current) || !hasWork(notebook) || !isCopyOf(notebook, current)) {
       await this.app.commands.execute("docmanager:open", { path: await this.saveBeside(notebook, name) });
       return;
     }
+    await this.load(notebook);
+  }
+
+  /** Replace this notebook, which has no work, and keep it in another file if that would lose a cell. */
+  private async load(notebook: INotebookContent): Promise<void> {
+    const { content, context } = this.panel;
+    const current = this.model.sharedModel.toJSON();
     if (listExtraCells(current, notebook).length) await this.saveBeside(current, context.path, "-original");
     getRecordState(context).load(notebook);
     await this.restore();
@@ -181,10 +259,20 @@ export async function flushBackup(panel: NotebookPanel): Promise<void> {
   await backups.get(panel)?.flush();
 }
 
+/** Call a function whenever notebooks have been restored from an archive, until a panel is closed. */
+export function onWorkRestored(panel: NotebookPanel, callback: () => unknown): void {
+  workRestored.connect(callback, panel);
+}
+
 /** Add the commands that the extension's schema places in the File menu. */
 function addCommands({ commands, shell }: JupyterFrontEnd): void {
   const getCurrent = () => (shell.currentWidget ? backups.get(shell.currentWidget) : undefined);
   const isVisible = () => getCurrent() !== undefined;
+  commands.addCommand(DOWNLOAD_COMMAND, {
+    label: () => getCurrent()?.messages.downloadMenu ?? "",
+    execute: () => getCurrent()?.download(),
+    isVisible,
+  });
   commands.addCommand(OPEN_COMMAND, {
     label: () => getCurrent()?.messages.openFileMenu ?? "",
     execute: () => getCurrent()?.chooseFile(),
@@ -207,9 +295,11 @@ export async function attachBackup(
 ): Promise<void> {
   const backup = new Backup(app, panel, connection.guard, updater, restore);
   backups.set(panel, backup);
+  panel.disposed.connect(() => backups.delete(panel));
   if (!app.commands.hasCommand(OPEN_COMMAND)) addCommands(app);
-  attachOfflineNotice(app, panel, connection);
-  attachStaleNotice(panel, connection.guard);
+  attachOfflineNotice(app, panel, connection, backup.download);
+  attachStaleNotice(panel, connection.guard, backup.download);
+  void checkCopies(app.serviceManager.contents);
   backup.copyOnChange();
   backup.addToolbarButton();
   await backup.offerCopies().catch(backup.reportFailure);

@@ -50,6 +50,22 @@ export function parseNotebook(text: string): INotebookContent | null {
 export const hasWork = (notebook: Pick<INotebookContent, "metadata">): boolean =>
   isObject(notebook.metadata.hasim_record);
 
+/** Return the edition and the name of a lesson, such as "en/01-failover", or undefined for any other notebook. */
+export const getLessonName = ({ metadata }: INotebookContent): unknown =>
+  isObject(metadata.hasim) ? metadata.hasim.name : undefined;
+
+function getVersion({ metadata: { hasim_record: record } }: INotebookContent): Record<string, unknown> {
+  return isObject(record) && isObject(record.changes) ? record.changes : {};
+}
+
+/** Whether a notebook has all the work of another one, by their version vectors. See `hasim.course.learner.copies`. */
+export function includesWork(notebook: INotebookContent, other: INotebookContent): boolean {
+  if (!hasWork(other)) return true;
+  const version = getVersion(notebook);
+  const counts = Object.entries(getVersion(other)); // a record from an older hasim has none
+  return counts.length > 0 && counts.every(([writer, count]) => Number(version[writer]) >= Number(count));
+}
+
 const getSource = (cell: ICell) => [cell.source].flat().join("");
 
 /** List the cells of a notebook that are neither empty nor in another notebook. */

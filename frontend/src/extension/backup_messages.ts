@@ -5,13 +5,14 @@ const en = {
   advice:
     "Download your work before you close this page. If the connection does not return, open the lesson again as you did at first, and click “Continue from file”.",
   download: "Download my work",
+  downloadMenu: "Download My Work",
   stale: "This page is out of date.",
   staleAdvice:
     "The server was restarted, or the notebook was changed elsewhere, so this page no longer saves anything. Reload it, or close it.",
   staleEdits: "Reloading discards your unsaved edits to cells.",
   openFile: "Continue from file",
   openFileMenu: "Continue from File…",
-  openFileTip: "Continue from a notebook that you downloaded earlier",
+  openFileTip: "Continue from a file that you downloaded earlier",
   offerTitle: "Continue where you left off?",
   offer: "This browser has a copy of earlier work on this notebook. On a shared computer, it may be someone else's.",
   savedAt: "Saved on",
@@ -27,7 +28,17 @@ const en = {
   close: "Close",
   errorTitle: "The operation could not be completed",
   wrongFile: (name: string) =>
-    `${name} is damaged or is not a notebook. Choose the .ipynb file that you downloaded from the lesson.`,
+    `${name} is damaged or has no notebook, so nothing was changed. Choose the .zip or .ipynb file that you downloaded from a lesson.`,
+  largeFile: (name: string) =>
+    `${name} is too large, so nothing was changed. The limits are 16 MB for a notebook, and 64 MB (128 MB when extracted) and 1,000 files for a .zip file.`,
+  escapingFile: (name: string) => `${name} has a path that leads outside its folder, so nothing was changed.`,
+  restoredTitle: "Your work was loaded",
+  outcomes: {
+    restored: "restored",
+    separate: "restored under this new name, because the notebook here is different",
+    present: "already up to date",
+    newer: "this browser has newer work, which is offered when you open the lesson",
+  },
   damagedCopy: "The copy in this browser cannot be read. If you downloaded your work, click “Continue from file”.",
   failed: (reason: string) => `Reason: ${reason}`,
 };
@@ -37,13 +48,14 @@ const ja: typeof en = {
   advice:
     "このページを閉じる前に、作業内容をダウンロードしてください。接続が戻らない場合は、最初と同じ方法でレッスンを開き直し、「ファイルから再開」をクリックします。",
   download: "作業内容をダウンロード",
+  downloadMenu: "作業内容をダウンロード",
   stale: "このページは古くなっています。",
   staleAdvice:
     "サーバが再起動されたか、ノートブックがほかの場所で変更されたため、このページでは何も保存しません。再読み込みするか、閉じてください。",
   staleEdits: "再読み込みすると、セルの未保存の編集は失われます。",
   openFile: "ファイルから再開",
   openFileMenu: "ファイルから再開…",
-  openFileTip: "以前にダウンロードしたノートブックから再開します",
+  openFileTip: "以前にダウンロードしたファイルから再開します",
   offerTitle: "前回の続きから再開しますか？",
   offer:
     "このノートブックの作業内容のコピーがブラウザに残っています。共用のコンピュータでは、ほかの人のものである可能性があります。",
@@ -60,7 +72,17 @@ const ja: typeof en = {
   close: "閉じる",
   errorTitle: "操作を完了できませんでした",
   wrongFile: (name) =>
-    `${name} は破損しているか、ノートブックではありません。レッスンからダウンロードした .ipynb ファイルを選んでください。`,
+    `${name} は破損しているか、ノートブックを含んでいないため、何も変更していません。レッスンからダウンロードした .zip または .ipynb ファイルを選んでください。`,
+  largeFile: (name) =>
+    `${name} は大きすぎるため、何も変更していません。上限は、ノートブックが 16 MB、.zip ファイルが 64 MB（展開後 128 MB）、1,000 ファイルです。`,
+  escapingFile: (name) => `${name} にはフォルダの外を指すパスが含まれているため、何も変更していません。`,
+  restoredTitle: "作業内容を読み込みました",
+  outcomes: {
+    restored: "復元しました",
+    separate: "サーバ上のノートブックと内容が異なるため、この名前で復元しました",
+    present: "すでに最新です",
+    newer: "これより新しい作業内容がブラウザにあり、レッスンを開くとそこから再開できます",
+  },
   damagedCopy:
     "ブラウザ内のコピーを読み込めません。作業内容をダウンロードしてある場合は、「ファイルから再開」をクリックしてください。",
   failed: (reason) => `理由: ${reason}`,

@@ -1,4 +1,4 @@
-// Tells the learner that the server is gone or that the page is stale, and offers the notebook as a download.
+// Tells the learner that the server is gone or that the page is stale, and offers their work as a download.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { Dialog } from "@jupyterlab/apputils";
@@ -13,13 +13,6 @@ import type { FileGuard } from "./file_guard";
 import { getLanguage } from "./notebooks";
 
 const PROBE_INTERVAL_MS = 5000;
-const DOWNLOAD_TIMEOUT_MS = 60_000;
-
-function downloadNotebook({ context }: NotebookPanel): void {
-  const href = URL.createObjectURL(new Blob([context.model.toString()], { type: "application/x-ipynb+json" }));
-  Object.assign(document.createElement("a"), { href, download: PathExt.basename(context.path) }).click();
-  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_TIMEOUT_MS);
-}
 
 function createAlert(panel: NotebookPanel, title: string, text: string, ...parts: HTMLElement[]): HTMLElement {
   const notice = createNotice(text, ...parts);
@@ -30,11 +23,11 @@ function createAlert(panel: NotebookPanel, title: string, text: string, ...parts
   return notice;
 }
 
-const createDownloadButton = (panel: NotebookPanel) =>
-  createButton("hasim-backup-download", MESSAGES[getLanguage(panel)].download, () => downloadNotebook(panel));
+const createDownloadButton = (panel: NotebookPanel, download: () => void) =>
+  createButton("hasim-backup-download", MESSAGES[getLanguage(panel)].download, download);
 
 /** Offer a reload. Work on the cluster is in the kernel's journal, but edits to cells are only in the page. */
-export function attachStaleNotice(panel: NotebookPanel, guard: FileGuard): void {
+export function attachStaleNotice(panel: NotebookPanel, guard: FileGuard, download: () => void): void {
   const { context } = panel;
   const messages = MESSAGES[getLanguage(panel)];
   const readSources = () => JSON.stringify([...context.model.cells].map((cell) => cell.sharedModel.getSource()));
@@ -51,7 +44,7 @@ export function attachStaleNotice(panel: NotebookPanel, guard: FileGuard): void 
     context.model.dirty = false; // otherwise the browser would ask about changes that cannot be saved
     location.reload();
   });
-  const edits = createBox("hasim-unsaved-edits", `${messages.staleEdits} `, createDownloadButton(panel));
+  const edits = createBox("hasim-unsaved-edits", `${messages.staleEdits} `, createDownloadButton(panel, download));
   const notice = createAlert(panel, messages.stale, messages.staleAdvice, edits, reload);
   notice.classList.add("hasim-stale");
   const update = () => {
@@ -64,9 +57,14 @@ export function attachStaleNotice(panel: NotebookPanel, guard: FileGuard): void 
   update();
 }
 
-export function attachOfflineNotice(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): void {
+export function attachOfflineNotice(
+  app: JupyterFrontEnd,
+  panel: NotebookPanel,
+  connection: Connection,
+  download: () => void,
+): void {
   const messages = MESSAGES[getLanguage(panel)];
-  const notice = createAlert(panel, messages.offline, messages.advice, createDownloadButton(panel));
+  const notice = createAlert(panel, messages.offline, messages.advice, createDownloadButton(panel, download));
   notice.classList.add("hasim-backup-offline");
   let timer: number | undefined;
 

@@ -43,6 +43,7 @@ async function saveWork(app: JupyterFrontEnd, panel: NotebookPanel, connection: 
   };
   await saveChanges();
   await saveChanges(); // those that arrived during the first save
+  await flushBackup(panel); // the copy names the file's new time
 }
 
 /** Shut down the kernel of a closed notebook when it is idle, unless another view, page or notebook uses it. */

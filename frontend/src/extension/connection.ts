@@ -28,6 +28,7 @@ type Command =
   | "follow_text"
   | "reopen_board"
   | "resend_widgets"
+  | "set_browser_records"
   | "skip_card";
 
 /** The functions of `hasim.lab.page` that reply, and their replies. */

@@ -95,7 +95,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   connection.open();
   await panel.sessionContext.ready; // JupyterLite starts no kernel if a folder is read while it creates its storage
   if (isBuiltLesson(panel)) linkCourse(app, PathExt.dirname(panel.context.path)).catch(console.warn);
-  await attachAutorun(app, panel, resumer, flow, resumer.open(ready, updater.updateNotebook()));
+  await attachAutorun(app, panel, connection, resumer, flow, resumer.open(ready, updater.updateNotebook()));
 }
 
 const notebookPlugin: JupyterFrontEndPlugin<void> = {

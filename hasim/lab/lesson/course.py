@@ -19,7 +19,7 @@ from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
-from hasim.lab.notebook import display_markdown, find_variable_name
+from hasim.lab.notebook import PAGE, display_markdown, find_variable_name
 from hasim.lab.record import read_done_keys
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
@@ -163,7 +163,8 @@ def _read_checkpoints(lesson: Lesson, tools: str, session: Session) -> list[Reco
 def show_progress(*, lang: str | None = None) -> None:
     """Display a Continue button, and a table of the lessons with the number of cards that are done in each.
 
-    Progress is read from the autosave folder, so it covers the notebooks in the same folder as the current one.
+    Progress covers the notebooks in the same folder as the current one. It is read from their autosaves, and from the
+    copies that the browser keeps of them.
 
     Parameters
     ----------
@@ -180,5 +181,5 @@ def show_progress(*, lang: str | None = None) -> None:
     if folder is None:
         text = f"{format_index(LESSONS, lang)}\n\n{translate('course.progress.off', lang)}"
     else:
-        text = format_index(LESSONS, lang, read_done_keys(folder))
+        text = format_index(LESSONS, lang, read_done_keys(folder, PAGE.browser_records))
     display_markdown(text)
