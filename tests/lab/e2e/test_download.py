@@ -28,6 +28,10 @@ pytestmark = pytest.mark.browser
 INDEX, FIRST, SECOND = "00-index.ipynb", "01-failover.ipynb", "02-status-and-logs.ipynb"
 QUIZZES = {FIRST: "failover/one-more", SECOND: "screens/truth"}
 OUTCOMES = ".hasim-backup-outcomes li"
+SHOWS_PROGRESS = """(count) => {
+  const texts = [...window.jupyterapp.shell.currentWidget.node.querySelectorAll("td")].map((cell) => cell.innerHTML);
+  return texts.length > 0 && texts.filter((text) => text.startsWith("<strong>")).length === count;
+}"""
 OPEN = "async (path) => { await window.jupyterapp.commands.execute('docmanager:open', { path }) }"
 
 
@@ -73,11 +77,8 @@ def answer_quiz(lab_page: LabPage, name: str) -> None:
 
 
 def wait_for_progress(page: Any, count: int) -> None:
-    """Wait until the index shows this number of lessons with one finished card."""
-    page.wait_for_function(
-        "(count) => document.querySelectorAll('.jp-NotebookPanel:not(.lm-mod-hidden) td strong').length === count",
-        arg=count,
-    )
+    """Wait until the index shows this number of lessons with a finished card."""
+    page.wait_for_function(SHOWS_PROGRESS, arg=count)
 
 
 def download(button: Any, folder: Path) -> Path:

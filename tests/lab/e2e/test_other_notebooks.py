@@ -42,22 +42,26 @@ def test_own_notebook_can_be_saved_after_an_outside_edit(lab_page: LabPage) -> N
     page.wait_for_selector(".hasim-notebook")
     wait_for_rest(page)
     edited = lab_page.save().replace("import hasim", "import hasim  # outside")
-    lab_page.path.write_text(edited, encoding="utf-8")
-    page.evaluate(WRITE_SOURCE, "import hasim  # inside")
-    wait_for_rest(page)
-    assert page.locator(".jp-Dialog, .hasim-stale").count() == 0
-    assert lab_page.path.read_text(encoding="utf-8") == edited
 
+    def edit_in_both_places(word: str) -> None:
+        lab_page.path.write_text(edited, encoding="utf-8")
+        page.evaluate(WRITE_SOURCE, f"import hasim  # {word}")
+        wait_for_rest(page)
+        assert page.locator(".jp-Dialog, .hasim-stale").count() == 0
+        assert lab_page.path.read_text(encoding="utf-8") == edited
+
+    edit_in_both_places("overwritten")
+    page.evaluate(START_COMMAND, "docmanager:save")
+    page.locator(".jp-Dialog button", has_text="Overwrite").click()
+    lab_page.read_saved("# overwritten")
+    page.evaluate(WRITE_SOURCE, "import hasim  # autosaved")
+    lab_page.read_saved("# autosaved")
+    wait_for_rest(page)
+
+    edit_in_both_places("copied")
     copy = lab_page.path.with_stem("saved-as")
     page.evaluate(START_COMMAND, "docmanager:save-as")
     page.fill(".jp-Dialog input", f"en/{copy.name}")
     page.click(".jp-Dialog .jp-mod-accept")
-    replace(lab_page, path=copy).read_saved("# inside")
+    replace(lab_page, path=copy).read_saved("# copied")
     assert lab_page.path.read_text(encoding="utf-8") == edited
-
-    page.locator(".lm-TabBar-tab", has_text=lab_page.path.name).click()
-    page.evaluate(START_COMMAND, "docmanager:save")
-    page.get_by_role("button", name="Overwrite").click()
-    lab_page.read_saved("# inside")
-    page.evaluate(WRITE_SOURCE, "import hasim  # autosaved")
-    lab_page.read_saved("# autosaved")
