@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from zipfile import ZipFile, is_zipfile
 
 import pytest
 
@@ -162,7 +163,13 @@ def test_work_in_a_tab_whose_file_was_replaced_can_be_recovered(lab_page: LabPag
     page.evaluate(WRITE_NOTES)
     with page.expect_download() as download:
         page.click(f"{STALE} .hasim-backup-download")
-    assert "MY NOTES" in Path(download.value.path()).read_text("utf-8")
+    file = Path(download.value.path())
+    if is_zipfile(file):  # The browser also has the lessons of earlier tests.
+        name = lab_page.path.relative_to(lab_page.server("jupyter").folder).as_posix()
+        with ZipFile(file) as archive:
+            assert b"MY NOTES" in archive.read(f"hasim-lessons/{name}")
+    else:
+        assert b"MY NOTES" in file.read_bytes()
 
     page.click(f"{STALE} .hasim-reload")
     page.wait_for_selector(".hasim-other-copy")
