@@ -127,7 +127,10 @@ def _collect_submissions(args: Namespace, feedback_folder: str) -> tuple[list[Le
     if not submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
-    return apply_roster(submissions, roster) if roster else submissions, skipped
+    if roster:
+        strays = [path.name for path in skipped if path.name != Path(args.roster).name]
+        submissions = apply_roster(submissions, roster, strays, args.lang)
+    return submissions, skipped
 
 
 def _list_sources(args: Namespace, submissions: list[LearnerSubmission]) -> list[str]:
