@@ -65,14 +65,16 @@ class _BlockRows(NamedTuple):
 
 
 def name_lanes(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> dict[tuple[str, str], str]:
-    """Return the name of each (primitive, node) lane, with the member that failed unless the title names it."""
+    """Return the name of each (primitive, node) lane, with its member if the title leaves that open."""
     node_names = shorten_node_names(nodes)
     names = {}
     for block in blocks:
         is_ambiguous = len(block.members) > 1 and (len(blocks) > 1 or block.shows_several_members)
         members = shorten_names(block.members, _MAX_MEMBER_EM, SMALL_FONT_SCALE) if is_ambiguous else {}
         for lane in block.lanes:
-            member = members.get(lane.resource, "") if lane.has_failed else ""
+            # Beside the lane of another member, an unnamed one would seem to be the whole service.
+            is_named = lane.has_failed or block.shows_several_members
+            member = members.get(lane.resource, "") if is_named else ""
             names[lane.resource, lane.node] = f"{member} {node_names[lane.node]}".strip()
     return names
 

@@ -156,6 +156,25 @@ def test_ping_has_block_only_after_failure_and_failed_member_is_named() -> None:
 
 
 @pytest.mark.slow
+def test_lanes_of_several_members_are_all_named() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.kill("vip")
+    _, *lanes = read_labels(session.plot.failcounts(), "name")
+    assert {"httpd node1", "vip node1"} < set(lanes)
+    assert not set(session.nodes).intersection(lanes)
+
+
+def test_kill_of_every_instance_is_not_attributed_to_one_node() -> None:
+    cluster = Cluster(3)
+    cluster.add_resource("db")
+    cluster.add_clone("copies", "db")
+    cluster.kill("db")
+    (kill,) = (step for step in cluster.replay.timeline().steps if step.verb == "kill")
+    assert kill.nodes == ("node1", "node2", "node3")
+
+
+@pytest.mark.slow
 def test_wait_and_expiry_have_their_own_columns(cluster: Cluster) -> None:
     cluster.configure(failure_timeout=60)
     cluster.kill("web")

@@ -13,7 +13,7 @@ from hasim.replay.history.actions import HistoryAction, name_from_words
 from hasim.replay.history.episodes import LIFETIME_END, Episode
 from hasim.replay.history.kinds import EffectKind
 from hasim.replay.history.state_sampling import ProgramRun, StateSampler
-from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, WaitAction
+from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, RunAction, WaitAction
 from hasim.replay.log.partitions import read_sides
 from hasim.replay.log.steps import Step
 from hasim.replay.log.verbs import get_actions, get_verb_specs
@@ -130,7 +130,10 @@ def _strip_numbers(program: ProgramRun) -> tuple[str, ...]:
 def _find_nodes(action: HistoryAction, steps: Sequence[Step], changes: Sequence[ProgramRun]) -> tuple[str, ...]:
     """Return the nodes of an action that names none."""
     if action.is_kill and changes:
-        return (changes[0].node,)
+        # A call that kills every instance of a clone has a command for each node.
+        later = (step.input.action for step in steps[1:])
+        others = (command.node for command in later if isinstance(command, RunAction))
+        return tuple(dict.fromkeys((changes[0].node, *others)))
     if action.verb == "partition":
         sides = sorted(read_sides(steps[-1].world), key=len)
         return tuple(sides[0]) if len(sides) == 2 else ()
