@@ -59,6 +59,9 @@ def describe_outage(timeline: Timeline, client: ClientSeries, outage: Outage, ar
     periods = [(start, min(end, timeline.end)) for start, end in outage.periods]
     splits = [timeline.split_outage(client.service, start, end) for start, end in periods]
     phases = {phase: sum(split.seconds[phase] for split in splits) for phase in PHASES}
+    # The episodes leave out the preparation of an exercise, so the phases of its outages are unknown.
+    if not timeline.episodes or round(1000 * periods[0][0]) < timeline.episodes[0].start:
+        phases = {}
     duration = format_duration(round(sum(end - start for start, end in periods), 3), lang)
     if outage.state == "conflict":
         title = translate("plot.outage.conflict", lang, duration=duration)

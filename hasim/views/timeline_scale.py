@@ -48,11 +48,11 @@ class Reaction:
         ending = [(start, end) for start, end in periods if times[0] < end <= times[-1]]
         return [range(bisect_left(times, start), bisect_left(times, end)) for start, end in ending]
 
-    def add_outages(self, periods: Iterable[tuple[float, float]]) -> None:
+    def add_outages(self, periods: Iterable[tuple[float, float]], *, may_merge: bool) -> None:
         """Draw the outages of one service in proportion to their lengths."""
         outages = self._find_intervals(periods)
         self._down.update(*outages)
-        if len(outages) >= _LOOP_OUTAGES:
+        if may_merge and len(outages) >= _LOOP_OUTAGES:
             outages = [range(outages[0].start, outages[-1].stop)]
             self._looping.update(*outages)
         self._visible += outages
@@ -99,7 +99,8 @@ def list_reactions(blocks: Sequence[ServiceBlock], origin: float, boundaries: Se
     for start, end in pairwise(starts):
         reaction = Reaction([start, *changes[bisect_right(changes, start) : bisect_right(changes, end)]])
         for periods in outages:
-            reaction.add_outages(periods)
+            # Column 0 is no loop. It has the separate failures that have prepared an exercise.
+            reaction.add_outages(periods, may_merge=start != starts[0])
         reaction.keep_visible(fencings)
         reactions.append(reaction)
     return reactions

@@ -11,9 +11,11 @@ from matplotlib.axes import Axes
 
 from hasim import Cluster, Session
 from hasim.core.errors import SessionError
+from hasim.course import get_exercise
 from hasim.plotting._marks import Box, Mark
 from hasim.plotting._time_chart import TimeChart
-from hasim.plotting.rendering import render_moments
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import open_figure, render_moments
 from hasim.replay.history.timeline import Timeline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
@@ -181,3 +183,14 @@ def test_symbols_leave_the_bars_free() -> None:
         session.kill("httpd")
     ax = plot_board(session)
     assert (read_labels(ax, "symbol:1"), read_labels(ax, "column:1")) == ([], ["✖"])
+
+
+def test_failures_that_prepared_an_exercise_keep_their_restarts_and_claim_no_phases() -> None:
+    session = get_exercise("failover/one-more").setup.create_session()
+    ax = plot_board(session)
+    assert len(read_extents(ax, "outage:down")) == 5
+    assert len(read_extents(ax, "role:httpd@node2=running")) == 3
+    session.kill("httpd")
+    with open_figure() as figure:
+        (page,) = plot_recent(session, figure, (6.4, 2.45), "en")
+    assert [bool(outage["phases"]) for outage in page["outages"]] == [False] * 5 + [True]

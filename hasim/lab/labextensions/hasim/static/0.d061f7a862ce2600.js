@@ -851,6 +851,7 @@
 .hasim-large :is(.hasim-outage-card, .hasim-column-tip) { font-size: var(--hasim-min-font-size); }
 .hasim-outage-title { margin-right: .7em; font-weight: bold; }
 .hasim-outage-bar { display: flex; gap: 1px; height: 1em; margin: .35em 0; }
+.hasim-outage-bar:empty { display: none; }
 .hasim-outage-key { display: grid; grid-template-columns: .8em auto auto 1fr; gap: 0 .6em; align-items: baseline; }
 .hasim-outage-key > .hasim-phase { height: .8em; }
 .hasim-phase { min-width: 2px; }
