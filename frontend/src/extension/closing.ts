@@ -43,7 +43,8 @@ async function saveWork(app: JupyterFrontEnd, panel: NotebookPanel, connection: 
   };
   await saveChanges();
   await saveChanges(); // those that arrived during the first save
-  await flushBackup(panel); // the copy names the file's new time
+  // The copy names the file's new time. Waiting for it would let a late change make Jupyter ask whether to save.
+  void flushBackup(panel);
 }
 
 /** Shut down the kernel of a closed notebook when it is idle, unless another view, page or notebook uses it. */
