@@ -96,11 +96,11 @@ def list_reactions(blocks: Sequence[ServiceBlock], origin: float, boundaries: Se
     ]
 
     reactions = []
-    for start, end in pairwise(starts):
+    for number, (start, end) in enumerate(pairwise(starts)):
         reaction = Reaction([start, *changes[bisect_right(changes, start) : bisect_right(changes, end)]])
         for periods in outages:
             # Column 0 is no loop. It has the separate failures that have prepared an exercise.
-            reaction.add_outages(periods, may_merge=start != starts[0])
+            reaction.add_outages(periods, may_merge=number > 0)
         reaction.keep_visible(fencings)
         reactions.append(reaction)
     return reactions
