@@ -176,7 +176,8 @@ def test_work_in_a_tab_whose_file_was_replaced_can_be_recovered(lab_page: LabPag
     wait_for_rest(page)
     assert not page.is_visible(OFFER)
     assert read_record(lab_page.path) is None
-    page.click(".hasim-switch-copy")
+    with page.expect_response("**/api/kernels/*/restart*"):  # The Board must come from the new kernel.
+        page.click(".hasim-switch-copy")
     page.wait_for_selector(LIVE_BOARD)
     lab_page.wait_for_resource("httpd", "node1", "2/3")
     lab_page.save_screenshot("stale-recovered")
