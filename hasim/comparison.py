@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Generic
 
 from hasim.i18n import translate
-from hasim.i18n.display import display_text
+from hasim.i18n.display import display_text, format_duration
 from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.alternative import AlternativeBuilder
-from hasim.replay.editing.observation import observe_runs
+from hasim.replay.editing.observation import has_added_downtime, observe_runs
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
 from hasim.views.differences import ResourceOutcome
@@ -73,6 +73,8 @@ class Comparison(Generic[ReplayT]):
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
         self.original, self.alternative = runs = observe_runs(builder)
+        is_continued = has_added_downtime(builder.original, self.original)
+        self._added_seconds = self.original.time - builder.original.time if is_continued else 0
         writer = comparison.ComparisonWriter(builder, runs, lang, is_on_board=is_on_board)
         self.resource, self.primitive = writer.resource, writer.primitive
         self._summaries = writer.before, writer.after
@@ -85,11 +87,15 @@ class Comparison(Generic[ReplayT]):
 
     @property
     def titles(self) -> tuple[str, str]:
-        """The two `outcomes`, each after a label that tells the sessions apart."""
+        """The two `outcomes`, each after a label that tells the sessions apart.
+
+        If the original was observed for longer than it ran, and that has added downtime, its label says for how long.
+        """
         lang = self.lang
+        original_key = "what_if.title.continued" if self._added_seconds else "what_if.title.original"
         changes = translate("list.separator", lang).join(comparison.format_change(each, lang) for each in self.changes)
         return (
-            translate("what_if.title.original", lang, outcome=self.outcomes[0]),
+            translate(original_key, lang, outcome=self.outcomes[0], time=format_duration(self._added_seconds, lang)),
             translate(
                 "what_if.title.alternative",
                 lang,

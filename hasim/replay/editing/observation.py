@@ -44,6 +44,12 @@ def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT
     return runs
 
 
+def has_added_downtime(source: Replay, observed: Replay) -> bool:
+    """Return whether a service is down in the time by which `observe_runs` has continued a session."""
+    timeline = observed.replay.timeline()
+    return any(end > source.time for _, end in timeline.list_unavailable_periods(timeline.services))
+
+
 def _extend(runs: Sequence[Replay], seconds: float, starts_ms: Sequence[int]) -> None:
     """Observe both runs for some more seconds, and then until they rest again."""
     for run in runs:

@@ -65,3 +65,24 @@ def test_kill_without_settling_strikes_at_once() -> None:
     start = cluster.time
     cluster.kill("web", settle=False)
     assert cluster.downtime("web")["start"].tolist() == pytest.approx([start], abs=0.1)
+
+
+@pytest.mark.exhaustive(sample=6)
+@pytest.mark.parametrize("seed", generate_seeds(40))
+def test_title_says_if_the_original_has_more_downtime_than_the_session(seed: int) -> None:
+    random = Random(seed)
+    cluster = create_cluster(migration_threshold=random.choice([1, 3]))
+    for _ in range(random.randint(1, 2)):
+        cluster.kill("web")
+    if random.random() < 0.5:
+        cluster.partition(["n1"], ["n2"])
+    comparison = cluster.what_if(**random.choice([{"fencing": True}, {"migration_threshold": 2}]))
+    added = comparison.original.downtime("web")["seconds"].sum() - cluster.downtime("web")["seconds"].sum()
+    assert comparison.titles[0].startswith("What happened, continued for" if added else "What happened:")
+
+
+def test_title_gives_the_time_by_which_the_original_was_continued() -> None:
+    cluster = create_cluster(migration_threshold=1)
+    cluster.kill("web")
+    cluster.kill("web")
+    assert cluster.what_if(migration_threshold=3).titles[0].startswith("What happened, continued for 60")
