@@ -114,7 +114,10 @@ def compare_strips(
         yield f"the plot shows outages of {plotted}, not {known}"
 
 
-def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bool) -> Iterator[str]:
+def compare_lanes(
+    svg: Element, index: int, view: ClusterView, last_view: ClusterView, *, is_resting: bool
+) -> Iterator[str]:
+    """Compare the lanes with `view`. `last_view` is that of the last event of the same millisecond."""
     title = read_title(svg, index)
     states = expand_lanes(read_labels(svg, index, "current-state:"))
     names = read_labels(svg, index, "name")[""]
@@ -125,10 +128,14 @@ def compare_lanes(svg: Element, index: int, view: ClusterView, *, is_resting: bo
         if expected not in LANE_STATES.get(states.get(node.name, "online"), [states.get(node.name)]):
             yield f"the lane of {node.name} is {states.get(node.name)}, not {expected}"
     for resource in view.resources:
+        fail_counts = resource.fail_counts
+        if not resource.running and any(node.name == resource.id for node in view.nodes):
+            # A remote connection is lost one event before its failure is counted. A lane cannot divide a millisecond.
+            fail_counts = next(each.fail_counts for each in last_view.resources if each.id == resource.id)
         for node, (text,) in read_labels(svg, index, f"current-count:{resource.id}@").items():
             count = re.split("[ /]", text.split(": ")[-1])[0].replace("∞", "INFINITY")
-            if count != format_fail_count(resource.fail_counts.get(node, 0)):
-                yield f"the lane of {resource.id} on {node} shows {text}, the diagram {resource.fail_counts}"
+            if count != format_fail_count(fail_counts.get(node, 0)):
+                yield f"the lane of {resource.id} on {node} shows {text}, the diagram {fail_counts}"
     for resource in (each for each in view.resources if title.endswith(f": {each.id}")):
         roles = dict(name.split("=") for name in read_labels(svg, index, f"current-role:{resource.id}@"))
         if {node for node, role in roles.items() if role != "workers"} != set(resource.running):
@@ -177,10 +184,11 @@ def find_disagreements(board: Board) -> Iterator[str]:
     data, reply = board.view.cluster_widget.view_data, request_plot(board)
     assert (reply["status"], reply["revision"]) == ("", data["revision"])
     svg, frames, timeline = fromstring(reply["svg"]), data["frames"], board.session.replay.timeline()
+    last_views = {moment.time: moment.view for moment in board.view.animator.moments}
     for index, scene in enumerate([*frames, *(frame | event for frame in frames for event in frame["events"])]):
-        view = board.view.animator.moments[index].view
+        time, view = board.view.animator.moments[index]
         problems = [*compare_scene(svg, index, scene, view), *find_label_defects(svg, index)]
-        problems += compare_lanes(svg, index, view, is_resting=index == len(frames) - 1)
+        problems += compare_lanes(svg, index, view, last_views[time], is_resting=index == len(frames) - 1)
         problems += compare_strips(svg, index, scene, view, timeline, data["lang"])
         yield from (f"{scene['time']} ms, {scene['text']}: {problem}" for problem in problems)
     remark = re.escape(translate("caption.impact.downtime", data["lang"], duration="@")).replace("@", f"({DURATION})")
