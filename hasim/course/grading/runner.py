@@ -32,6 +32,7 @@ from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
 from hasim.course.grading.exercise_file import list_lessons_beside
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
+from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons.compiled import Lesson
 from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
@@ -186,7 +187,10 @@ def _find_uncounted_files(submission: LearnerSubmission, tasks: Collection[str])
     exercises = [(session.name, read_exercise_name(session.text)) for session in submission.sessions]
     counted = {name for name, exercise in exercises if _should_grade(exercise, tasks)}
     with_exercises = {name for name, exercise in exercises if exercise}
-    found = {"grade.no-work": set(submission.unused), "grade.no-exam": with_exercises - counted}
+    unused = set(submission.unused)
+    if counted:
+        unused.discard(LOG_FILE)  # hasim itself writes the practice log beside the learner's work.
+    found = {"grade.no-work": unused, "grade.no-exam": with_exercises - counted}
     return {key: sorted(map(shorten, names)) for key, names in found.items() if names}
 
 
