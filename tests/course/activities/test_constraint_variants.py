@@ -31,6 +31,8 @@ ALLOWED = {
     "clones/follow": r"Optional: pgs:promote vip:start",
     # The commit is implicit at the end of a script.
     "storage/nfs": r"^without commit",
+    # The task asks for the same node, and does not say which resource follows the other.
+    "exam/build": r" inf: entry www",
     # Either constraint lets the website run on the last node.
     "incidents/batch-job-survives": r"-1000: events reports|-inf: reports events",
     "incidents/started-but-refused": r" inf: clinic-ip clinic-httpd",
