@@ -97,7 +97,7 @@ def run_cell(source: str, namespace: dict[str, Any]) -> None:
             getattr(shell, magic.removeprefix("%%"))(arguments, body + "\n")
         else:
             exec(source, namespace)
-        kernel.refresh_stale_boards()
+        kernel.refresh_pending_boards()
     if kernel.CURRENT.view is not None:
         kernel.CURRENT.view.animator.finish()
 

@@ -51,7 +51,7 @@ class Board(widgets.Box):  # type: ignore[misc]
     Parameters
     ----------
     session : Cluster or Session
-        The cluster to show. The Board changes it in place.
+        The cluster to show. The Board changes it in place, and follows the changes of cells and other widgets.
     lang : str, optional
         The language of the user interface, such as "en" or "ja". Defaults to the session's language.
     autosave : bool or str, optional
@@ -105,7 +105,7 @@ class Board(widgets.Box):  # type: ignore[misc]
     revision = traitlets.Int(read_only=True)
     """A read-only trait that increases once for each action, undo, and redo, after the session has changed.
 
-    The changes that a cell makes to the session itself count as one action, when the Board shows them.
+    The changes that a cell or a widget's callback makes to the session itself count as one action, when it ends.
     """
 
     def __init__(
@@ -138,7 +138,8 @@ class Board(widgets.Box):  # type: ignore[misc]
             controller.enable_autosave(path)
             controller.observe(lambda _: view.show_autosave_notices(), "revision")
         controller.observe(self._on_refresh, "revision")
-        controller.observe(lambda _: kernel.activate(view), "session")
+        controller.observe(self._on_session_replaced, "session")
+        session.replay.add_listener(self._on_session_change)
         controller.observe(lambda _: DOCK.send_state(), "large")
         controller.observe(lambda change: rebind_variables(change["old"].current, controller.session), "branches")
         register_magics()
@@ -287,6 +288,22 @@ class Board(widgets.Box):  # type: ignore[misc]
         else:
             self.controller.open(session, note=note)
 
+    def close(self) -> None:
+        """Remove the Board from the page, and stop following and saving its session, which stays usable."""
+        # ipywidgets also calls this for a Board that is already closed, or whose arguments were rejected.
+        if self.comm is None:
+            return
+        controller = self.controller
+        controller.clock_running = False
+        controller.session.replay.remove_listener(self._on_session_change)
+        if controller.autosave:
+            controller.autosave.close()
+        controller.unobserve_all()
+        kernel.deactivate(self.view)
+        DOCK.remove(self.view)
+        self.view.close()
+        super().close()
+
     def predictions(self) -> pd.DataFrame:
         """Return the predictions that have been revealed.
 
@@ -302,7 +319,16 @@ class Board(widgets.Box):  # type: ignore[misc]
     def _on_refresh(self, _: object) -> None:
         if not self.controller.is_ticking:
             DOCK.show(self.view)
-        kernel.schedule_refresh()
+
+    def _on_session_replaced(self, change: dict[str, Session]) -> None:
+        change["old"].replay.remove_listener(self._on_session_change)
+        change["new"].replay.add_listener(self._on_session_change)
+        kernel.activate(self.view)
+
+    def _on_session_change(self) -> None:
+        """Follow a change that was made elsewhere. The Board's own steps and ticks end with a refresh."""
+        if not (self.controller.is_in_step or self.controller.is_ticking):
+            kernel.request_refresh(self.view)
 
     def _update_revision(self, _: object) -> None:
         """Count a refresh only if the session has changed, because a change of mode also causes one."""

@@ -20,7 +20,7 @@ from hasim.lab.notebook import get_cell_id, wait_for_delivery
 from hasim.lab.panels.area import MENU_PANELS, BoardPanel, PanelArea
 from hasim.lab.panels.plots import PlotsPanel
 from hasim.lab.panels.shortcuts import DIGITS, HANDLED_KEYS, PANEL_KEYS, handle_key
-from hasim.lab.widgets.base import create_button, set_class
+from hasim.lab.widgets.base import create_button, dispose, set_class
 from hasim.lab.widgets.cluster_view import ClusterAnimator, ClusterWidget
 from hasim.lab.widgets.html_fragments import render_lecture_note, render_log
 from hasim.lab.widgets.input_listener import InputListener
@@ -155,6 +155,11 @@ class BoardView:
     def observe_embedding(self, callback: Callable[[], None]) -> None:
         """Call `callback` when the page first shows the Board inside an ipywidgets container."""
         self._listener.observe(lambda _: callback(), "embedded")
+
+    def close(self) -> None:
+        """Close the widgets, which ipywidgets would otherwise keep alive."""
+        self.panels.close()
+        dispose(self.widget)
 
     def refresh_if_stale(self) -> None:
         """Refresh the Board if it is on screen and its session was changed elsewhere."""

@@ -14,6 +14,8 @@ from hasim.course.lessons.continuation import Credit, Entry
 from hasim.course.lessons.notebooks import language
 from hasim.i18n import translate
 from hasim.lab.board_view import BoardView
+from hasim.lab.notebook import CELL
+from hasim.plotting.rendering import RENDER_LOCK
 from hasim.session import Session
 
 
@@ -72,6 +74,8 @@ class KernelState:
 CURRENT = KernelState()
 VIEWS: WeakSet[BoardView] = WeakSet()
 """The views of all Boards in this kernel."""
+_PENDING_VIEWS: WeakSet[BoardView] = WeakSet()
+"""The views whose session has changed during the running cell or callback."""
 
 
 def activate(view: BoardView) -> None:
@@ -80,6 +84,17 @@ def activate(view: BoardView) -> None:
     CURRENT.view = view
     CURRENT.views_by_session[id(CURRENT.session)] = view
     VIEWS.add(view)
+
+
+def deactivate(view: BoardView) -> None:
+    """Forget a closed Board. The cell magics keep their session."""
+    if CURRENT.view is view:
+        CURRENT.view = None
+    for key, other in list(CURRENT.views_by_session.items()):
+        if other is view:
+            del CURRENT.views_by_session[key]
+    VIEWS.discard(view)
+    _PENDING_VIEWS.discard(view)
 
 
 def get_session() -> Session:
@@ -95,14 +110,26 @@ def get_credit() -> Credit | None:
     return entry if isinstance(entry, Credit) else None
 
 
-def refresh_stale_boards() -> None:
-    """Refresh the visible Boards whose session was changed by a cell or another Board."""
-    for view in tuple(VIEWS):
-        view.refresh_if_stale()
+def request_refresh(view: BoardView) -> None:
+    """Refresh a Board when the running cell or callback ends, so that all of its changes become one animation."""
+    _PENDING_VIEWS.add(view)
+    if not CELL.is_running:
+        with suppress(RuntimeError):  # Without an event loop, the Board waits for the end of the next cell.
+            asyncio.get_running_loop().call_soon(_refresh_after_callback)
 
 
-def schedule_refresh() -> None:
-    """Refresh stale Boards after the current callback. Without an event loop, they refresh when the cell ends."""
-    if any(view.controller.is_stale for view in tuple(VIEWS)):
-        with suppress(RuntimeError):
-            asyncio.get_running_loop().call_soon(refresh_stale_boards)
+def _refresh_after_callback() -> None:
+    with RENDER_LOCK:  # Keeps a cell from starting in the kernel's other thread.
+        if not CELL.is_running:
+            refresh_pending_boards()
+
+
+def refresh_pending_boards() -> None:
+    """Refresh the Boards that have requested it. An older Board of a session waits until it is on screen."""
+    while _PENDING_VIEWS:
+        view = _PENDING_VIEWS.pop()
+        is_newest = CURRENT.views_by_session.get(id(view.controller.session)) is view
+        if is_newest and view.controller.is_stale:
+            view.controller.refresh()
+        else:
+            view.refresh_if_stale()

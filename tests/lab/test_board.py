@@ -340,7 +340,7 @@ def test_revision_changes_once_after_each_change_of_the_session(board: Board) ->
     board.undo()
     board.redo()
     board.session.cleanup("httpd")
-    board.view.refresh_if_stale()  # As at the end of a cell.
+    shell.post_run_cell()
     assert seen == [1, 2, 1, 2, 0]
     with pytest.raises(TraitError, match="read-only"):
         board.revision = 0

@@ -73,10 +73,8 @@ def _display_inline_board(source: str, *, has_changed: bool) -> None:
 
 
 def _iter_sessions() -> Iterator[tuple[Session, ClusterAnimator]]:
-    """Yield each session in use with its animator, after refreshing stale Boards."""
+    """Yield each session in use with its animator."""
     for view in dict.fromkeys(kernel.CURRENT.views_by_session.values()):
-        if view.controller.is_stale:
-            view.controller.refresh()
         if view.controller.hidden or view.controller.investigating:
             view.animator.finish()  # Discard the result, which must stay concealed.
         else:

@@ -33,7 +33,7 @@ def pre_run_cell(_: object = None) -> None:
 def post_run_cell(result: Any = None) -> None:
     """Refresh the Boards whose session the cell changed, and display the result."""
     try:
-        kernel.refresh_stale_boards()
+        kernel.refresh_pending_boards()
         cell_output.display_results(get_cell_text(result.info.raw_cell) if result and result.info else "")
         if result is not None:
             _suggest_on_magic(result)

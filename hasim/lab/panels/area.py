@@ -71,12 +71,20 @@ class PanelArea:
     def reset(self) -> None:
         """Discard the panels that depend on the cluster."""
         for key in self._panels.keys() - self._permanent_keys:
-            self._pages[key].children = ()
+            if key in self._pages:  # An added panel has no page until it is opened.
+                self._pages[key].children = ()
             panel = self._panels.pop(key)
             if hasattr(panel, "dispose"):
                 panel.dispose()
             else:
                 dispose(panel.widget)
+
+    def close(self) -> None:
+        """Close the widgets of all panels, including those that are not shown."""
+        self._permanent_keys.clear()
+        self.reset()
+        for widget in (*self._pages.values(), self._header, self._message):
+            dispose(widget)
 
     def refresh(self) -> None:
         """Show and update the open panel, if any."""
