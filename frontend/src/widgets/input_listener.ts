@@ -4,6 +4,7 @@
 import type { InputListenerState, MenuMessage } from "../generated/messages";
 import { computeMenuPosition, createMenu, handleMenuKey } from "./menu";
 import { MOMENT_EVENT } from "./moment";
+import { CHARACTER, TypingGuard } from "./typing_guard";
 import type { ViewContext } from "./view";
 
 const SELECTABLE = "[data-hasim-selection]";
@@ -13,7 +14,6 @@ const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const MENU_BUTTONS: Record<string, string> = { [OVERFLOW]: ".hasim-action-more", cleanup: ".hasim-action-cleanup" };
-const CHARACTER = /^\S$/;
 const TERMINAL_KEY = "m";
 const WAITING = "data-hasim-waiting";
 const MENU_CLOSE_DELAY_MS = 60; // the longest that a menu waits for the first frame of the chosen action
@@ -111,6 +111,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   let focused: string | null = null; // the focused selection, "" for the view itself, null if the focus is elsewhere
   let isTerminalRequested = false; // until the kernel has answered
   let framesToWatch = 0; // animation frames during which a lost focus is restored
+  const typing = new TypingGuard();
 
   const findView = () => root.querySelector<HTMLElement>(".hasim-board");
   const findElement = (selection: string) =>
@@ -160,6 +161,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
 
   function openMenu(message: MenuMessage) {
     closeMenu(false);
+    if (model.get("large")) typing.acceptShortcuts(model.get("known_keys")); // a digit opens the menu of a node
     const { selection } = message;
     const box = createMenu(message, selection !== OVERFLOW, (item) => {
       if (menu?.box !== box || menu.isChosen) return;
@@ -194,7 +196,22 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     return isTerminalRequested || (root.matches(".hasim-terminal-open") && !root.querySelector(".hasim-page-message"));
   }
 
+  /** Keep a key from activating the control of this Board that has the focus. Return whether there is one. */
+  function blockActivation(event: KeyboardEvent): boolean {
+    const target = getTarget(event);
+    const isOnBoard = root.contains(target) || !!menu?.box.contains(target);
+    if (!isOnBoard || (target?.closest(TEXT_INPUT) && !target.matches("select"))) return false;
+    event.preventDefault();
+    if (!event.shiftKey) event.stopImmediatePropagation(); // Shift+Enter continues a lesson
+    return true;
+  }
+
+  function onKeyUp(event: KeyboardEvent) {
+    if (typing.blocks(event.key)) blockActivation(event); // Space presses a button when it is released
+  }
+
   function onKey(event: KeyboardEvent) {
+    if (typing.press(event.key) && blockActivation(event)) return;
     if (menu?.box.contains(getTarget(event))) {
       consume(event);
       if (["Escape", "Tab"].includes(event.key)) return closeMenu(true);
@@ -279,6 +296,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   }
 
   function onMouseDown(event: Event) {
+    typing.reset();
     if (![root, menu?.box].some((box) => box?.contains(getTarget(event)))) focused = null;
   }
 
@@ -309,6 +327,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     if (!menu?.box.contains(getTarget(event))) positionMenu();
   };
   window.addEventListener("keydown", onKey, capture);
+  window.addEventListener("keyup", onKeyUp, capture);
   window.addEventListener("scroll", onScroll, capture);
   window.addEventListener("click", ignoreRepeatedMove, capture);
   document.addEventListener("click", onClick, { signal });

@@ -147,9 +147,9 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
     }
     const leavesEvent = event.key === "Escape" && getStage()?.dataset.hasimStepping === "true";
     const wanted = KEYS[leavesEvent ? "End" : event.key];
-    // JupyterLab and the Board have their own shortcuts for these keys.
-    if (wanted || ["Enter", " "].includes(event.key)) event.stopImmediatePropagation();
+    if (["Enter", " "].includes(event.key)) event.stopPropagation(); // JupyterLab has its own shortcuts for them
     if (!wanted) return;
+    event.stopImmediatePropagation(); // JupyterLab and the Board have their own shortcuts for these keys
     event.preventDefault();
     seek(wanted);
   }

@@ -54,6 +54,70 @@ def test_letters_typed_on_a_board_in_a_cell_are_no_shortcuts(lab_page: LabPage) 
     assert browser.evaluate_in_kernel(page, BOARD_STATE) == [False, False, False, "inputs"]
 
 
+def read_failures(lab_page: LabPage) -> list[int]:
+    """Return the Board's revision and the fail count of httpd, once the kernel has handled every earlier key."""
+    lab_page.page.click(".hasim-action-more")
+    lab_page.page.wait_for_selector(".hasim-menu [data-hasim-menu-item=inputs]")
+    lab_page.page.keyboard.press("Escape")
+    return browser.evaluate_in_kernel(lab_page.page, "[board.revision, board.session.fail_count('httpd', 'node1')]")
+
+
+def test_command_typed_after_a_click_presses_nothing(lab_page: LabPage) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lab()
+    lab_page.wait_for_resource("httpd", "node1")
+    for count in (1, 2):
+        page.click(".hasim-action-kill")
+        keys.type("crm status\n\n")
+        assert read_failures(lab_page) == [count, count]
+
+    page.click(".hasim-action-undo")
+    keys.type("crm status\n")
+    assert read_failures(lab_page) == [3, 1]
+
+    page.click("[data-hasim-playing=false] [data-hasim-selection='node:node1']", position={"x": 20, "y": 10})
+    page.wait_for_selector(".hasim-menu :focus")
+    keys.type("crm status\n")
+    keys.press("Escape")
+    assert read_failures(lab_page) == [3, 1]
+
+    keys.type("ls")
+    for _ in range(20):
+        keys.press("Shift+Tab")
+        if page.query_selector(".hasim-action-kill:focus"):
+            break
+    keys.press("Space")
+    assert read_failures(lab_page) == [4, 2]
+
+
+@pytest.mark.exhaustive
+def test_projector_chooses_from_a_menu_that_a_digit_has_opened(lab_page: LabPage) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    lab_page.open_lab(browser.BOARD, "board.large = True")
+    page.wait_for_selector(".hasim-fullscreen")
+    page.click(".hasim-action-kill")
+    keys.press("u")
+    keys.press("1")
+    page.wait_for_selector(".hasim-menu :focus")
+    keys.press("Enter")
+    page.wait_for_selector(".hasim-menu", state="detached")
+
+
+def test_board_follows_a_button_of_the_user(lab_page: LabPage) -> None:
+    lab_page.page.set_viewport_size(LAPTOP)
+    lab_page.open_lab(
+        browser.BOARD,
+        "from ipywidgets import Button\nbutton = Button(description='My fault')\n"
+        "button.on_click(lambda _: [board.session.kill('httpd') for _ in range(3)])\nbutton",
+    )
+    lab_page.wait_for_resource("httpd", "node1")
+    lab_page.page.get_by_role("button", name="My fault").click()
+    lab_page.wait_for_resource("httpd", "node2")
+    assert lab_page.add_cell("print(board.revision)").inner_text().strip() == "1"
+    assert not lab_page.page.query_selector(".hasim-result")
+
+
 @pytest.mark.exhaustive
 def test_tap_focuses_a_terminal(lab_page: LabPage) -> None:
     page = lab_page.page
