@@ -662,7 +662,7 @@ class Session(Replay):
         UnknownNameError
             If the resource or node does not exist.
         VerbError
-            If the resource is not running there or is a fence device, or if the command fails.
+            If `resource` is a node or a fence device, if it is not running there, or if the command fails.
 
         Examples
         --------

@@ -152,6 +152,7 @@ def test_undo_reverts_entire_action() -> None:
         (lambda session: session.cib("node9"), "Unknown node"),
         (lambda session: session.scores("node9"), "Unknown node"),
         (lambda session: session.run("nod1", "ls"), "Did you mean 'node1'"),
+        (lambda session: session.kill("node1"), r"call power\('node1', on=False\)"),
         (lambda session: session.why("htpd"), "Did you mean 'httpd'"),
         (lambda session: session.why("httpd", "nod2"), "Did you mean 'node2'"),
         (lambda session: session.why("httpd", lang="jp"), "Unknown language"),

@@ -43,6 +43,8 @@ def is_placed(resource: Resource, node: str) -> bool:
 
 def list_kill_targets(world: World, resource: str, node: str | None, lang: str) -> list[RunningPrimitive]:
     """Return the running primitives of a resource, optionally on one node. Raises VerbError if there are none."""
+    if resource in world.nodes and resource not in read_resources(world):  # A remote connection has its node's name.
+        raise VerbError(translate("session.kill_node", lang, node=resource))
     selected = get_resource(world, resource, lang)
     targets = list(find_kill_targets(world, selected))
     if node is not None:
