@@ -88,6 +88,15 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     focused?.focus({ preventScroll: true });
   }
 
+  const listHints = () => [...details.querySelectorAll<HTMLElement>(".hasim-card-hint")];
+
+  /** Show the first new hint, or else the last command. A hint about the learner's attempt precedes the general ones. */
+  function scrollToNews(oldHints: (string | null)[]): void {
+    const newHint = listHints().find((hint) => !oldHints.includes(hint.textContent));
+    const lastCommand = details.querySelector<HTMLElement>(".hasim-card-transcript > :last-child");
+    details.scrollTop = (newHint ?? lastCommand)?.offsetTop ?? 0;
+  }
+
   function draw(): void {
     const content = model.get("content");
     if (!content) return;
@@ -100,11 +109,10 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     form.draw(content.form);
     SECTIONS.forEach((name, index) => {
       if (!hasChanged(sections[index], content[name])) return;
+      const oldHints = listHints().map((hint) => hint.textContent);
       sections[index].innerHTML = content[name];
       if (name === "feedback" && content.verdict) text.scrollTop = text.scrollHeight; // below a long instruction
-      if (name !== "details") return;
-      const latest = details.querySelector<HTMLElement>(":is(.hasim-card-hint, .hasim-card-transcript > *):last-child");
-      details.scrollTop = latest?.offsetTop ?? 0;
+      if (name === "details") scrollToNews(oldHints);
     });
     el.setAttribute("aria-label", instruction.querySelector("b")?.textContent ?? "");
     const findRow = ({ key }: CardButton) =>

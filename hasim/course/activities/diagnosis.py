@@ -33,6 +33,7 @@ from hasim.explain.runtime_facts import is_running
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
 from hasim.replay.log.inputs import RunAction
+from hasim.replay.log.steps import find_last_group
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
@@ -224,8 +225,7 @@ class AttemptDiagnoser:
         device can explain a goal that names the device or has a key such as ``can_be_fenced``.
         """
         if finding.situation == "refused":  # The subject is the command line that was rejected.
-            arguments = _NAME.findall(finding.subject)[3:]  # After a command such as "pcs resource create".
-            return self._is_last_change(finding.subject) or self._goal_mentions(*arguments)
+            return self._is_latest_attempt(finding.subject)
         if finding.situation == "hazard":
             return _has_statement(finding, *_FENCING_FAULTS) and self._goal_mentions(*_FENCING_KEYS)
         wrong_options = [str(mistake.fields.get("name")) for mistake in select_statements(finding, MISTAKE)]
@@ -245,15 +245,15 @@ class AttemptDiagnoser:
         """Return whether one of the words is a key or a value in the goal's condition."""
         return not self._goal_words.isdisjoint(words)
 
-    def _is_last_change(self, masked_line: str) -> bool:
-        """Return whether no successful change has followed a refused command, given with its passwords masked."""
-        for index, action in reversed(self._commands.items()):
-            if masked_line in mask_text(action.line):
-                return True
-            result = self._session.history[index].result
-            if is_changing_command(action.line) and not (result.exit or result.stderr):
-                return False
-        return False
+    def _is_latest_attempt(self, masked_line: str) -> bool:
+        """Return whether a command, given with its passwords masked, is in the line or cell of the latest change."""
+        changes = self._list_changes()
+        if not changes:
+            return False
+        latest, _ = changes[0]
+        start = find_last_group(self._session.history[: latest + 1])
+        lines = [action.line for index, action in self._commands.items() if index >= start]
+        return any(masked_line in mask_text(line) for line in lines)
 
     def _list_clues(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield the causes in a finding, the deepest first, without its symptoms and its history."""

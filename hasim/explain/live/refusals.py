@@ -32,6 +32,7 @@ from hasim.i18n.display import truncate
 from hasim.i18n.notices import translate_notices
 from hasim.simulator.linux.programs.real_names import is_within_one_edit
 from hasim.simulator.linux.shell.inspection import split_line
+from hasim.simulator.linux.shell.typed_lines import format_paste_hint
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
 from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
@@ -48,6 +49,9 @@ CLUSTER_SERVICES = re.compile(r"\b(corosync|pacemaker|cluster start)\b")
 _START_FAILURE = re.compile(r"Job for corosync|dependency job for pacemaker")
 _MISSING_MEMBER = re.compile(r"ERROR: (\S+) refers to missing object (\S+)")
 _ERROR = re.compile(r"(?i)error|not found|no match|no provider|no such|unable|cannot|failed|invalid")
+_WARNING = re.compile(r"(?i)^warning|\) warning:")
+_CRMSH_WARNING = re.compile(r"WARNING: [^(]")
+"""Matches crmsh's own warnings. Those that it passes on from crm_verify begin with a function name in parentheses."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +113,7 @@ def _build_explanation(command: PastCommand, working_line: str, obstacle: Cause 
     has_secret = masked_line != command.line
     is_risky = any(change.has_flag("is_risky") for change in parsed)
     suggestion = "" if has_secret or is_risky else working_line
-    error = _summarize_error(_mask_output(command), lang)
+    error = _summarize_error(command, lang)
     fields = {"node": command.node, "error": error, "topic": parsed[0].topic}
     find_remedies = partial(_list_remedies, command, suggestion, obstacle, lang)
     return Explanation(masked_line, "refused", fields, lang=lang, find_remedies=find_remedies)
@@ -299,25 +303,43 @@ def _list_remedies(command: PastCommand, line: str, obstacle: Cause | None, lang
     return []
 
 
-def _mask_output(command: PastCommand) -> str:
-    """Return the error output without the secrets of the command line. Other text only looks like a secret."""
-    secrets = {command.line[start:end] for start, end in find_secrets(command.line)}
-    text = command.result.stderr
+def _mask_output(text: str, line: str) -> str:
+    """Return output without the secrets of the command line. Other text only looks like a secret."""
+    secrets = {line[start:end] for start, end in find_secrets(line)}
     return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
 
 
-def _summarize_error(stderr: str, lang: str) -> str:
-    """Return the first two lines that look like errors, preferably not warnings, or else the first line."""
-    text = re.sub(r"\x1b\[[\d;]*m", "", translate_notices(stderr, lang))  # Remove crmsh's color codes.
-    lines = [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+def _split_output(text: str) -> list[str]:
+    """Return the lines that are not blank, without crmsh's color codes and repeated spaces."""
+    plain = re.sub(r"\x1b\[[\d;]*m", "", text)
+    return [" ".join(line.split()) for line in plain.splitlines() if line.strip()]
+
+
+def _select_error_lines(command: PastCommand, lang: str) -> list[str]:
+    """Return the lines of a command's output that name the mistake, or else those that look like errors."""
+    result = command.result
+    hint = format_paste_hint(command.line, has_failed=True)
+    if hint and hint in result.stderr:
+        return [translate_notices(f"hasim: {hint}", lang)]
+
+    # crmsh names a wrong attribute or id only in a warning. The schema's errors that follow are about the XML.
+    warnings = [line for line in _split_output(result.stdout) if _CRMSH_WARNING.match(line)]
+    if warnings and "did not pass schema validation" in result.stderr:
+        return warnings
+
+    lines = _split_output(translate_notices(result.stderr, lang))
     # pcs ends with "Errors have occurred, therefore pcs is unable to continue", which adds nothing.
     errors = [line for line in lines if _ERROR.search(line) and "Errors have occurred" not in line]
     if lines[0].startswith("Usage") or not errors:
-        shown = lines[:1]
-    else:
-        serious = [line for line in errors if not line.lower().startswith("warning")]
-        shown = list(dict.fromkeys(serious or errors))[:2]
-    summary = "; ".join(line.rstrip(".。") for line in shown)
+        return lines[:1]
+    serious = [line for line in errors if not _WARNING.search(line)]
+    return serious or errors
+
+
+def _summarize_error(command: PastCommand, lang: str) -> str:
+    """Return at most two lines of a refused command's output, without its secrets."""
+    shown = list(dict.fromkeys(_select_error_lines(command, lang)))[:2]
+    summary = "; ".join(_mask_output(line, command.line).rstrip(".。") for line in shown)
     return truncate(summary, MAX_ERROR_LENGTH).replace("…", " […]")
 
 

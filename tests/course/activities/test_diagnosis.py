@@ -2,6 +2,7 @@
 
 import re
 from functools import cache
+from itertools import permutations
 from typing import Any, NamedTuple
 
 import pytest
@@ -97,6 +98,38 @@ def test_hint_names_the_cause_and_its_command_shows_it(slip: Slip) -> None:
     if advice:
         output = attempt.session.run(advice[2] or "node1", advice[1])
         assert slip.evidence in output.stdout + output.stderr
+
+
+REFUSED_POLICIES = {
+    "crm configure property no_quorum_policy=stop": "unknown attribute 'no_quorum_policy'",
+    "crm configure property no-quorum-policy=stpo": "'stpo' is invalid",
+    "crm configure property no-quorum-policy\uff1dstop": "U+FF1D",
+    "crm configure location home wbe 100: node1": "resource wbe does not exist",
+}
+"""Commands that are refused, with the words of the error that name the mistake."""
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize(("first", "second"), list(permutations(REFUSED_POLICIES, 2)))
+def test_hint_quotes_the_mistake_of_the_latest_attempt(first: str, second: str) -> None:
+    hint = attempt_task("quorum/policy", first, second, "crm status").check().hint
+    assert REFUSED_POLICIES[second] in hint
+    assert first not in hint
+    assert not re.search("schema|Relax-NG|Blind faith", hint)
+
+
+def test_refusal_is_no_hint_after_another_change() -> None:
+    first = next(iter(REFUSED_POLICIES))
+    assert (
+        not attempt_task("quorum/policy", first, "crm configure property no-quorum-policy=freeze").check().is_diagnosed
+    )
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_hint_names_a_full_width_space(lang: str) -> None:
+    hint = attempt_task("failover/kill", "pkill -9\u3000httpd", lang=lang).check().hint
+    assert "U+3000" in hint
+    assert ("replace it" in hint) == (lang == "en")
 
 
 def test_command_that_shows_a_ban_runs_in_the_partition_that_has_it() -> None:

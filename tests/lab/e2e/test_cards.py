@@ -39,3 +39,26 @@ def test_task_is_solved_by_keyboard_in_notebook_7(lab_page: LabPage) -> None:
     page.wait_for_selector("[data-hasim-card=done]:focus")
     page.keyboard.type("dd")  # Jupyter's shortcut for deleting the cell.
     lab_page.wait_for_text(".hasim-card-transcript", "Removed migration constraints")
+
+
+@pytest.mark.exhaustive
+def test_hint_about_the_latest_attempt_is_in_view(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("08-fencing.ipynb", "en")
+    lab_page.run_cell("start")
+    cells = read_code_cells("en", "08-fencing")
+    lab_page.run_cell(next(cell for cell, source in cells.items() if "fencing/device" in source))
+    hints = page.locator(".hasim-live .hasim-card-hint")
+    for number in range(2):
+        page.click(".hasim-step-hint")
+        hints.nth(number).wait_for()
+    pane = PaneDriver(page, within=".hasim-card")
+    definition = " stonith:fence_apc params ip=192.168.0.250 username=apc password=secret op monitor interval=60s"
+    for rest, cause in [("", "syntax in primitive"), (definition, "rejects the username")]:
+        pane.run(f"crm configure primitive switch{rest}")
+        hint = hints.filter(has_text=cause)
+        hint.wait_for()
+        assert hints.count() == 3
+        assert hint.evaluate("(hint) => hint.offsetTop - hint.parentElement.scrollTop") == 0
+    lab_page.save_screenshot("specific-hint")

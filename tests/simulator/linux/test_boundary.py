@@ -119,6 +119,12 @@ def test_pasted_line_gets_a_hint(line: str, hint: str) -> None:
     assert hint in run_shell(create_simulation(), line).stderr.splitlines()[-1]
 
 
+def test_full_width_space_is_not_called_an_unsimulated_option() -> None:
+    result = run_shell(create_simulation(), "pkill -9\u3000httpd")
+    assert result.exit
+    assert result.stderr == "hasim: the line contains '\u3000' (U+3000); replace it with a space\n"
+
+
 @pytest.mark.parametrize(
     "line",
     [

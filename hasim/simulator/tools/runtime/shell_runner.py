@@ -238,7 +238,10 @@ def run_text(
             streams.stdin.terminal.has_exited = True
         return end.status
     except (Unsupported, UnsupportedSyntaxError) as refusal:
-        streams.err(f"{describe_refusal(refusal)}\n")
+        # A character such as a full-width space garbles the command, so `run_line` names it instead of a feature.
+        is_mistyped = is_login and format_paste_hint(text, has_failed=True)
+        if not is_mistyped:
+            streams.err(f"{describe_refusal(refusal)}\n")
         return REFUSED
     except NestingTooDeep:
         streams.err("not simulated by hasim: commands nested this deeply\n")
