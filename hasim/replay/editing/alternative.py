@@ -250,6 +250,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         done = len(self._repeated_steps)
         if len(history) < done or count_initial(history) != self._initial_count:
             return False
+        if self.skipped and self.skipped[-1].action is self.actions[-1].action:
+            return False  # New inputs may belong to the original's reaction, whose time the skipped action takes.
         return not done or history[done - 1] is self._repeated_steps[-1]
 
     def build(self) -> Iterator[tuple[int, int]]:
@@ -485,12 +487,34 @@ class AlternativeBuilder(Generic[ReplayT]):
         except SessionError as error:
             # Undo the partial attempt, and record a wait that remembers the action.
             session.replay.seek(start)
-            seconds = (steps[-1].world.time - before.time) / 1000
-            placeholder: dict[str, Any] = {"wait": seconds, **first.input.metadata}
+            duration_ms = steps[-1].world.time - before.time
+            if action:
+                duration_ms += self._measure_settling(len(self._repeated_steps) + len(steps))
+            placeholder: dict[str, Any] = {"wait": duration_ms / 1000, **first.input.metadata}
             if action:
                 placeholder[SKIPPED_KEY] = _serialize_skipped(action, inputs)
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
+
+    def _measure_settling(self, start: int) -> int:
+        """Return the milliseconds for which the original waited for the cluster, from an input until the next action.
+
+        The alternative has nothing to wait for after a skipped action. Without this time, an outage that made the
+        action impossible would end sooner, and look like a gain.
+        """
+        history = self.original.history
+        total_ms = 0
+        while start < len(history):
+            before, step = history[start - 1].world, history[start]
+            positions = find_action_steps(history, start)
+            if describe_action(before, history, positions, self._sampler):
+                break
+            if _is_full_settle(step):  # `_repeat_settle` repeats the pause that follows the reaction.
+                total_ms += _find_reaction_end(before, step) - before.time
+            elif isinstance(step.input.action, SettleAction):
+                total_ms += step.world.time - before.time
+            start = positions.stop
+        return total_ms
 
     def _repeat_inputs(
         self, inputs: list[dict[str, Any]], before: World, steps: Sequence[Step], action: HistoryAction | None
@@ -522,8 +546,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         """
         session = self.alternative
         quick_settle = SessionInput(SettleAction(is_quick=True), step.input.metadata)
-        reacted_at = _find_last_event(before, run_step(before, quick_settle)) if step.records else before.time
-        pause_ms = step.world.time - reacted_at
+        pause_ms = step.world.time - _find_reaction_end(before, step)
 
         start = session.world
         reaction = session.apply(quick_settle.to_json())
@@ -729,6 +752,14 @@ def _is_full_settle(step: Step) -> bool:
 def _find_last_event(before: World, step: Step) -> int:
     """Return the milliseconds at which a step recorded its last event or, if it has none, at which it began."""
     return step.records[-1].time if step.records else before.time
+
+
+def _find_reaction_end(before: World, step: Step) -> int:
+    """Return the milliseconds at which the cluster had reacted, in a step that went on to wait for every monitor."""
+    if not step.records:
+        return before.time
+    quick_settle = SessionInput(SettleAction(is_quick=True), step.input.metadata)
+    return _find_last_event(before, run_step(before, quick_settle))
 
 
 def _is_resource_kill(before: World, action: HistoryAction) -> bool:
