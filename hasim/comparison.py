@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Generic
+from typing import TYPE_CHECKING, Final, Generic
 
 from hasim.i18n import translate
 from hasim.i18n.display import display_text, format_duration
@@ -11,11 +11,25 @@ from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.observation import has_added_downtime, observe_runs
 from hasim.replay.serialization import ReplayT
 from hasim.views import comparison
-from hasim.views.differences import ResourceOutcome
 
 if TYPE_CHECKING:
     import pandas as pd
     from matplotlib.figure import Figure
+
+_SUMMARY_DTYPES: Final = {
+    "resource": str,
+    "state": str,
+    "nodes": object,
+    "promoted": object,
+    "fail_count": "int64",
+    "outages": "int64",
+    "downtime": float,
+    "duplicated": float,
+    "unfenced_takeovers": "int64",
+    "fencings": "int64",
+    "fenced": object,
+    "skipped": "int64",
+}
 
 
 class Comparison(Generic[ReplayT]):
@@ -27,27 +41,28 @@ class Comparison(Generic[ReplayT]):
         Independent sessions, which you can inspect, continue, save, or show on a Board. Both end equally long after
         the last action, so `original` can end later than the session that it repeats.
     resource : str
-        The resource that differs most, which the outcomes, the explanation, and the summary describe. Its final state
-        counts most, then whether it ever ran on too many nodes, then whether you acted on it, and then its downtime or
-        its final node. It is a group or clone only if it differs more than any member, or if no such member has the
-        same downtime.
+        The service that differs most, which the outcomes, the explanation, and the summary describe as a whole. A
+        service is a group, a clone, or a primitive outside of both. How it ends counts most, then its time on too many
+        nodes, then whether you acted on it, and then its downtime or its final node.
     primitive : str
-        The primitive that the plot shows: `resource`, or one of its members.
+        The member of `resource` whose placement the plot shows.
     commands : tuple of str
         The commands that make the changes.
     outcomes : tuple of str
-        One line for the original and one for the alternative.
+        One line for the original and one for the alternative, with the same fields in the same order.
     explanation : str
-        How each session ends, starting with a risk to data or an outage that lasts; the first step at which they
-        differ; and a reason that holds in only one of them. It has at most 50 English words. It starts with
+        The first two or three facts that differ, each with its value in both sessions, and a reason that holds in only
+        one of them. The facts are, in this order: how the service ends, its time on too many nodes, its takeovers
+        without fencing, the fencings, the actions that were not possible, its time down, and its final nodes. The text
+        has at most 50 English words, and names every service that ends down or on too many nodes. It starts with
         "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
-        downtime and time on too many nodes, to within half a second. It names every service that ends down.
+        downtime and time on too many nodes, to within half a second.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then gives that as its reason.
     notes : tuple of str
-        A sentence for each action that was no longer possible, each command that would have undone a change, and the
-        side of a network partition that added nodes joined.
+        A sentence for each reason why actions were no longer possible, each command that would have undone a change,
+        and the side of a network partition that added nodes joined.
     action_times : tuple of tuple of float
         For each action, its time in the original and in the alternative, in simulated seconds.
 
@@ -57,8 +72,8 @@ class Comparison(Generic[ReplayT]):
     >>> session.kill("httpd")
     >>> for outcome in session.what_if(migration_threshold=1).outcomes:
     ...     print(outcome)
-    httpd runs on node1, down for 5.2 s (1 outage)
-    httpd runs on node2, down for 5.5 s (1 outage)
+    web runs on node1, down for 5.2 s (1 outage)
+    web runs on node2, down for 5.5 s (1 outage)
     """
 
     def __init__(
@@ -145,7 +160,7 @@ class Comparison(Generic[ReplayT]):
         return plot_comparison(self, figsize)
 
     def summary(self) -> pd.DataFrame:
-        """Return what became of `resource`, the resource that differs most, in each session.
+        """Return what became of `resource`, the service that differs most, in each session.
 
         Returns
         -------
@@ -155,7 +170,9 @@ class Comparison(Generic[ReplayT]):
             configuration); ``nodes`` and ``promoted``, tuples of the nodes on which it finally runs and is promoted;
             ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
             in `Session.downtime`; ``duplicated``, those of its seconds in which it was active on too many nodes;
-            ``fenced``, a tuple of nodes; and ``skipped``, the number of actions that were not possible.
+            ``unfenced_takeovers``, how often it was taken over from a lost node with fencing disabled; ``fencings``,
+            how often any node was fenced; ``fenced``, a tuple of those nodes; and ``skipped``, the number of actions
+            that were not possible.
 
         Notes
         -----
@@ -173,6 +190,7 @@ class Comparison(Generic[ReplayT]):
         original     (node1,)        1
         alternative  (node2,)        1
         """
-        dtypes = str, str, object, object, "int64", "int64", float, float, object, "int64"
-        frame = build_frame(self._summaries, dict(zip(ResourceOutcome._fields, dtypes, strict=True)))
+        frame = build_frame(
+            ([getattr(outcome, name) for name in _SUMMARY_DTYPES] for outcome in self._summaries), _SUMMARY_DTYPES
+        )
         return frame.set_axis(["original", "alternative"])

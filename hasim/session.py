@@ -1585,8 +1585,8 @@ class Session(Replay):
         The settings are in force from the start, or from the creation of the resource, even if a later command changes
         them. Calls and clicks are repeated as if you had made them on the other cluster, and typed commands as they
         were typed. A kill hits the resource wherever it then runs. Waits keep their length. Where this session
-        waited for recovery, so does the alternative, and the next action follows after the same pause. This session is
-        not changed.
+        waited for recovery, so does the alternative, and the next action follows after the same pause. An action that
+        is no longer possible takes as long as it and the cluster's reaction did. This session is not changed.
 
         Both runs are observed for the same time after the last action, until both have come to rest. If both are down,
         that includes a failure timeout of up to ten minutes that ends the outage in one. If only one is then still
@@ -1597,10 +1597,10 @@ class Session(Replay):
         resource : str, optional
             The resource to change. By default, all resources.
         **settings
-            The settings of `configure`, and ``node_count`` (1 to 16). Added nodes join the largest side of a
-            partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs before the
-            first action or, if it fails there, as soon as it succeeds, such as after the creation of its resource. It
-            runs on one node or, if it only edits that node's files, on every node.
+            The settings of `configure`, and ``node_count`` (1 to 16), with one value each. Added nodes join the largest
+            side of a partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs
+            before the first action or, if it fails there, as soon as it succeeds, such as after the creation of its
+            resource. It runs on one node or, if it only edits that node's files, on every node.
 
         Returns
         -------

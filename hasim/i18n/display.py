@@ -57,6 +57,20 @@ def format_duration(seconds: float, lang: str) -> str:
     return translate(f"duration.{unit}", lang, number=format_seconds(seconds / UNIT_SECONDS[unit]))
 
 
+def subtract_duplicated(seconds: float, duplicated: float) -> float:
+    """Return the rest of a downtime of `seconds`, such that both parts add up to the total after rounding.
+
+    Examples
+    --------
+    >>> subtract_duplicated(11.42, 0.56)
+    10.8
+    """
+    down = round(seconds - duplicated, 3)
+    if duplicated and down >= 0.1:
+        return max(round(float(format_seconds(seconds)) - float(format_seconds(duplicated)), 1), 0.1)
+    return down
+
+
 def format_downtime_parts(
     seconds: float, duplicated: float, lang: str, format_part: Callable[[float, str], str] = format_duration
 ) -> str:
@@ -69,9 +83,7 @@ def format_downtime_parts(
     >>> format_downtime_parts(11.42, 0.56, "en")
     '11.4 s: down 10.8 s, on two nodes 0.6 s'
     """
-    down = round(seconds - duplicated, 3)
-    if duplicated and down >= 0.1:  # The parts must add up to the total after rounding.
-        down = max(round(float(format_seconds(seconds)) - float(format_seconds(duplicated)), 1), 0.1)
+    down = subtract_duplicated(seconds, duplicated)
     down_text = translate("duration.down", lang, duration=format_part(down, lang))
     if not duplicated:
         return down_text

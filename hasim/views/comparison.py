@@ -1,23 +1,23 @@
-"""Describe how a session and its alternative ended, and why they differ or do not."""
+"""Tell a session and its alternative with the same facts, and say why they differ or do not."""
 
 from __future__ import annotations
 
 import re
+from collections import Counter, defaultdict
 from collections.abc import Sequence
-from functools import partial
 from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.i18n.display import format_downtime_parts, format_duration, truncate
+from hasim.i18n.display import format_duration, format_seconds, truncate
 from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
 from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
-from hasim.replay.history.timeline import Timeline
+from hasim.replay.history.timeline import Timeline, sum_periods
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import format_verb
 from hasim.replay.replay import Replay
@@ -25,17 +25,20 @@ from hasim.replay.serialization import ReplayT
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
-    ResourceOutcome,
-    choose_member,
-    choose_subject,
+    Fact,
+    ServiceOutcome,
+    choose_service,
     compare_phases,
     find_longest_interval,
     list_differences,
-    summarize_resources,
+    summarize_services,
 )
 from hasim.views.labels import join_with_commas
-from hasim.views.timeline_series import choose_resource, find_service, list_with_clients
+from hasim.views.timeline_series import choose_resource, list_with_clients
 
+_MAX_FACTS: Final = 3
+_MAX_LEAD_WORDS: Final = 32
+"""The length of the facts beyond which the third gives way to the reason."""
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
@@ -100,8 +103,16 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     for change, command in builder.overrides.items():
         notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
     actions = [each.action for each in builder.actions]
+    skipped_by_reason = defaultdict(list)
     for action, reason in builder.skipped:
-        notes.append(translate("what_if.skipped", lang, action=_name_step(action, actions, lang), reason=reason))
+        skipped_by_reason[reason].append(action)
+    for reason, skipped in skipped_by_reason.items():
+        if len(skipped) == 1:
+            name = _name_step(skipped[0], actions, lang)
+            notes.append(translate("what_if.skipped", lang, action=name, reason=reason))
+        else:
+            names = format_list(list(dict.fromkeys(_name_step(action, (), lang) for action in skipped)), lang)
+            notes.append(translate("what_if.skipped.several", lang, number=len(skipped), actions=names, reason=reason))
     # Hardware failures are replayed only on the original nodes, which favors a larger cluster.
     if added and any(each.action.verb == "broken" for each in builder.actions):
         notes.append(translate("what_if.added_nodes_never_fail", lang))
@@ -123,21 +134,25 @@ class _Finding(NamedTuple):
     side: int
     event: str
     reason: reasons.Reason
-    is_later: bool = False
-    """Whether the reason describes a state that further actions have led to, after the runs first differed."""
+    step: str | None = None
+    """The name of the step after which it happens, "" for the start, or None for a final state or a total."""
+    is_decision: bool = False
+    """Whether the event is something that the cluster did, as opposed to a state."""
 
 
 class ComparisonWriter:
     """Describes the results of a finished `AlternativeBuilder` in sentences.
 
-    Every explanation has one form: how each run ends, the first step at which they differ, and a reason that holds in
-    only one of them.
+    Every explanation has one form: the first facts that differ, each with its value in both runs; the other services
+    that do not end up running; and a reason that holds in only one run.
 
     Attributes
     ----------
-    resource, primitive : str
-        The resource that differs most, and the primitive that represents it.
-    before, after : ResourceOutcome
+    resource : str
+        The service that differs most.
+    primitive : str
+        The member whose placement is explained and plotted.
+    before, after : ServiceOutcome
         What became of `resource` in the original and in the alternative.
     """
 
@@ -149,13 +164,13 @@ class ComparisonWriter:
         self._runs = runs
         self._lang = lang
         self._is_on_board = is_on_board
-        self._original_timeline, self._alternative_timeline = (run.replay.timeline() for run in runs)
-        self._with_clients = list_with_clients(self._original_timeline)
+        self._timelines = self._original_timeline, self._alternative_timeline = [run.replay.timeline() for run in runs]
+        self._outcomes = summarize_services(*runs)
         preferred = self._choose_preferred()
-        self._summaries = summarize_resources(*runs, preferred)
-        self.resource = choose_subject(self._summaries, self._original_timeline, preferred)
-        self.primitive = choose_member(self._summaries, self._original_timeline, self.resource, preferred)
-        self.before, self.after = self._summaries[self.resource]
+        self.resource = choose_service(self._outcomes, self._original_timeline, preferred)
+        self.primitive = self._choose_primitive(preferred)
+        self.before, self.after = self._outcomes[self.resource]
+        self._facts = list_differences(self.before, self.after)
 
     def _choose_preferred(self) -> str:
         """Return the primitive that the question is most likely about.
@@ -164,225 +179,220 @@ class ComparisonWriter:
         points to the last primitive with clients that failed. Otherwise, it is the one that changed last,
         unless only others were ever down.
         """
-        failures = [row.resource for row in self._original_timeline.fail_counts if row.cause == "failure"]
-        failed: list[str] = [name for name in failures if name in self._with_clients]
+        timeline = self._builder.original.replay.timeline()  # Unlike a run, it is the same for every change.
+        with_clients = list_with_clients(timeline)
+        failures = [row.resource for row in timeline.fail_counts if row.cause == "failure"]
+        failed: list[str] = [name for name in failures if name in with_clients]
         for change in self._builder.changes:
             if change.resource:
-                return choose_resource(self._original_timeline, change.resource)
+                return choose_resource(timeline, change.resource)
             if change.name in reasons.FAILURE_SETTINGS and failed:
                 return failed[-1]
-        last_changed = choose_resource(self._original_timeline)
-        interrupted: list[str] = [
-            outage.resource for outage in self._original_timeline.select_outages(self._with_clients)
-        ]
+        last_changed = choose_resource(timeline)
+        interrupted: list[str] = [outage.resource for outage in timeline.select_outages(with_clients)]
         if interrupted and last_changed not in interrupted:
             return interrupted[-1]
         return last_changed
 
+    def _choose_primitive(self, preferred: str) -> str:
+        """Return the member of the service that best shows a difference, or else `preferred`."""
+        last_changed = choose_resource(self._original_timeline, self.resource)
+        old, new = (Counter(row.resource for row in each.fail_counts if row.fail_count) for each in self._timelines)
+
+        def rank(name: str) -> tuple[bool, ...]:
+            ends_down = any(timeline.is_down(name) for timeline in self._timelines)
+            has_other_failures = old[name] != new[name]
+            return ends_down, has_other_failures, name == preferred, name == last_changed
+
+        return max(self._original_timeline.list_members(self.resource), key=rank, default="")
+
     def _translate(self, key: str, **fields: object) -> str:
         return translate(f"what_if.{key}", self._lang, **fields)
 
+    def _name_service(self, service: str) -> str:
+        """Return the name that a service has in the plot, where a clone has that of its only primitive."""
+        members = self._original_timeline.list_members(service)
+        return members[0] if len(members) == 1 else service
+
+    # The headings
+
     def describe_outcomes(self) -> tuple[str, str]:
-        """Return a line for each session, such as "httpd runs on node2, down for 19.1 s (3 outages)"."""
-        original = self._describe_outcome(self.before, self._original_timeline)
-        alternative = self._describe_outcome(self.after, self._alternative_timeline)
+        """Return a line for each session, such as "web runs on node2, down for 19.1 s (3 outages)"."""
+        original = self._describe_outcome(self.before, self.after, self._original_timeline)
+        alternative = self._describe_outcome(self.after, self.before, self._alternative_timeline)
         return original, alternative
 
-    def _describe_outcome(self, summary: ResourceOutcome, timeline: Timeline) -> str:
-        """Return a resource's final state, followed by its duplication, its downtime and the fenced nodes."""
-        if not summary.resource:
+    def _describe_outcome(self, outcome: ServiceOutcome, other: ServiceOutcome, timeline: Timeline) -> str:
+        """Return the final state, the downtime and the fencings. A field is left out only if `other` lacks it too."""
+        if not outcome.resource:
             return self._translate("outcome.empty")
         lang = self._lang
-        parts = [self._describe_state(summary, timeline)]
-        is_ongoing = timeline.is_down(summary.resource)
-        if summary.duplicated:
-            time = format_downtime_parts(summary.downtime, summary.duplicated, lang)
-            parts.append(self._translate("outcome.so_far", time=time) if is_ongoing else time)
-        elif summary.outages:
-            key = "outcome.still_down" if is_ongoing else "outcome.down"
-            parts.append(self._translate(key, time=format_duration(summary.downtime, lang), count=summary.outages))
-        elif summary.is_healthy:  # For an unhealthy resource, "no downtime" would read as a success.
+        parts = [self._describe_state(outcome, timeline)]
+        total = format_duration(outcome.downtime, lang)
+        suffix = ".so_far" if outcome.has_open_outage else ""
+        if outcome.duplicated or other.duplicated:
+            down, duplicated = format_duration(outcome.down, lang), format_duration(outcome.duplicated, lang)
+            parts.append(self._translate(f"outcome.parts{suffix}", total=total, down=down, duplicated=duplicated))
+        elif outcome.outages or other.outages:
+            parts.append(self._translate(f"outcome.down{suffix}", time=total, count=outcome.outages))
+        elif outcome.is_healthy and other.is_healthy:  # Otherwise, "no downtime" would read as a success.
             parts.append(self._translate("outcome.no_downtime"))
-        if summary.fenced:
-            parts.append(self._translate("outcome.fenced", nodes=format_list(summary.fenced, lang)))
+        if outcome.fencings or other.fencings:
+            parts.append(self._translate("outcome.fencings", count=outcome.fencings))
         return join_with_commas(parts, lang)
 
-    def _describe_state(self, summary: ResourceOutcome, timeline: Timeline) -> str:
-        """Return where and how a resource ends up running."""
-        state = summary.state
+    def _describe_state(self, outcome: ServiceOutcome, timeline: Timeline) -> str:
+        """Return where and how a service ends up running."""
+        state = outcome.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
         if state == "duplicated" and is_partitioned:
-            state = "split.promoted" if len(summary.promoted) > 1 else "split"
-        nodes = format_list(summary.promoted or summary.nodes, self._lang)
-        unpromoted = format_list([node for node in summary.nodes if node not in summary.promoted], self._lang)
+            state = "split.promoted" if len(outcome.promoted) > 1 else "split"
+        nodes = format_list(outcome.promoted or outcome.nodes, self._lang)
+        unpromoted = format_list([node for node in outcome.nodes if node not in outcome.promoted], self._lang)
         if state == "promoted" and unpromoted:
             state = "promoted.partly"
-        return self._translate(f"outcome.{state}", resource=summary.resource, nodes=nodes, others=unpromoted)
+        name = self._name_service(outcome.resource)
+        return self._translate(f"outcome.{state}", resource=name, nodes=nodes, others=unpromoted)
+
+    # The explanation
 
     def explain(self, quorum_advice: Sequence[str] = ()) -> str:
-        """Return the fullest explanation that is short enough. `quorum_advice` replaces its step and its reason."""
+        """Return the facts and the fullest reason that is short enough. `quorum_advice` replaces the reason."""
         builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
             return self._translate("unchanged")
         members = self._original_timeline.list_members(self.resource)
-        # Look for the first decision that differs, for the main primitive or else for any member of its resource.
+        # Look for the first decision that differs, for the main primitive or else for any member of its service.
         branches = find_divergence(self._runs, builder.actions, [self.primitive])
         branches = branches or find_divergence(self._runs, builder.actions, members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
-        endings = [self._describe_endings(has_branches=bool(branches)), self._describe_other_outages()]
-        if self.before.is_healthy and self.after.is_healthy and list_differences(self.before, self.after):
-            endings.reverse()  # A service that stays down matters more than a difference in one that runs.
-        ending = join_sentences(endings, self._lang)
-        step = self._describe_first_step(branches) if findings else ""
+        lead = self.describe_facts(is_chance=not branches and self._is_chance())
 
-        def fits(version: Sequence[str]) -> bool:
-            return count_words(join_sentences([ending, *version], self._lang), self._lang) <= MAX_SUMMARY_WORDS
+        def fits(sentences: Sequence[str]) -> bool:
+            return count_words(join_sentences([lead, *sentences], self._lang), self._lang) <= MAX_SUMMARY_WORDS
 
         def rank(finding: _Finding) -> tuple[bool, bool, bool]:
             # A shortened reason can lose the very clause that holds in only one run.
-            is_whole = fits([step, self._tell(finding, "", finding.reason.full)]) if finding.reason.full else False
+            full = finding.reason.full
+            is_whole = any(fits([text]) for text in self._list_wordings(finding._replace(reason=reasons.Reason(full))))
             is_about_change = self._is_about_change(finding.reason)
-            return is_about_change, bool(finding.reason.full), is_about_change and is_whole
+            return is_about_change, bool(full), is_about_change and is_whole
 
         if quorum_advice:
             versions = [list(quorum_advice), [quorum_advice[0]]]
         elif findings:
-            versions = self._list_wordings(step, max(findings, key=rank))
+            versions = [[text] for text in self._list_wordings(max(findings, key=rank))]
+            versions += [[self._tell(finding, "")] for finding in findings if finding.is_decision]
         else:
-            versions = [[self._explain_same_decisions()], []]
-        return join_sentences([ending, *next(filter(fits, versions), versions[-1])], self._lang)
+            versions = [[self._explain_same_decisions()]]
+        return join_sentences([lead, *next(filter(fits, versions), [])], self._lang)
 
-    # How each run ends
+    # The facts
 
-    def _describe_endings(self, *, has_branches: bool) -> str:
-        """Say how both runs end, starting with the one that has a problem."""
-        problems = [self._describe_problem(side) for side in (0, 1)]
-        if problems[0] != problems[1]:
-            worse = self._find_worse_side()
-            other = (self.before, self.after)[1 - worse]
-            nodes = format_list(other.promoted or other.nodes, self._lang)
-            second = problems[1 - worse] or self._translate(f"end.{other.state}", nodes=nodes)
-            key = f"end.{_RUN_NAMES[worse]}"
-            return self._translate(key, resource=self.resource, first=problems[worse], second=second)
+    def describe_facts(self, *, is_chance: bool = False) -> str:
+        """Give the first facts that differ, and name every other service that does not end up running."""
+        endings = self._describe_other_endings()
+        if not self._facts:
+            return join_sentences([self._describe_sameness(), *endings], self._lang)
+        for count in (_MAX_FACTS, _MAX_FACTS - 1):
+            clauses = self._contrast_facts(self._facts[:count])
+            key = "differs.chance" if is_chance and self._facts == ["down"] else f"differs.{len(clauses)}"
+            fields = dict(zip(("first", "second", "third"), clauses, strict=False))
+            text = join_sentences([self._translate(key, **fields), *endings], self._lang)
+            if count_words(text, self._lang) <= _MAX_LEAD_WORDS:
+                break
+        return text
 
-        shared = self._translate("end.both", resource=self.resource, problem=problems[0]) if problems[0] else ""
-        if not list_differences(self.before, self.after):
-            return join_sentences([self._describe_sameness(), shared], self._lang)
-        if self.after.state == "duplicated":  # Its length is beside the point.
-            return shared
-        is_chance = not has_branches and self._is_chance()
-        return join_sentences([shared, self._contrast_results(is_chance=is_chance)], self._lang)
+    def _contrast_facts(self, facts: Sequence[Fact]) -> list[str]:
+        """Return a clause for each fact with both of its values. The first risk to data is called one."""
+        risks = ["duplicated", "unfenced_takeovers"]
+        if "duplicated" in (self.before.ending, self.after.ending):
+            risks.append("ending")
+        first_risk = next((fact for fact in facts if fact in risks), None)
+        is_promotable = self.primitive in self._original_timeline.configuration.promotable
+        name = self._name_service(self.resource)
+        clauses = []
+        follows_subject = False
+        for fact in facts:
+            key = "duplicated.promoted" if fact == "duplicated" and is_promotable else fact
+            risk = self._translate("fact.risk") if fact == first_risk else ""
+            before = self._format_fact(fact, self.before, self.after, risk)
+            after = self._format_fact(fact, self.after, self.before, risk)
+            subject = self._translate("fact.subject.again" if follows_subject else "fact.subject", resource=name)
+            fields = {"subject": subject, "risk": risk, "before": before, "after": after}
+            clauses.append(self._translate(f"fact.{key}", count=after, **fields))
+            follows_subject = fact in ("ending", "duplicated", "down")  # The counts have subjects of their own.
+        return clauses
 
-    def _describe_other_outages(self) -> str:
-        """Name the services other than that of `resource` that end down, and the runs in which they do."""
-        own_service = find_service(self._original_timeline, self.resource)
-        down = []
-        for side, timeline in enumerate((self._original_timeline, self._alternative_timeline)):
-            names = filter(timeline.is_down, timeline.configuration.services)
-            down.append({name for name in names if self._summaries[name][side].state != "duplicated"} - {own_service})
-        old, new = down
+    def _format_fact(self, fact: Fact, outcome: ServiceOutcome, other: ServiceOutcome, risk: str) -> str:
+        """Return the value of a fact in one run, precisely enough to tell it from that in the `other`."""
+        value = getattr(outcome, fact)
+        match fact:
+            case "ending":
+                return self._translate(f"ending.{value}", risk=risk)
+            case "duplicated" | "down":
+                time = format_duration(value, self._lang)
+                if time == format_duration(getattr(other, fact), self._lang):
+                    time = translate("duration.seconds", self._lang, number=format_seconds(value))
+                is_growing = outcome.has_open_outage and outcome.ending == fact
+                return self._translate("fact.at_least", time=time) if is_growing else time
+            case "promoted" | "nodes":
+                return format_list(value, self._lang)
+        return str(value)
+
+    def _describe_other_endings(self) -> list[str]:
+        """Return a sentence for the services that end in each way, unless they run or the facts have said it."""
+        services_by_endings = defaultdict(list)
+        enabled = {name for timeline in self._timelines for name in timeline.services}
+        for name, (before, after) in self._outcomes.items():
+            is_told = name == self.resource and "ending" in self._facts
+            if name in enabled and not is_told and not (before.is_healthy and after.is_healthy):
+                services_by_endings[before.ending, after.ending].append(self._name_service(name))
         sentences = []
-        for runs, services in (("changed", new - old), ("original", old - new), ("both", old & new)):
-            if services:
-                listed = format_list(sorted(services), self._lang)
-                sentences.append(self._translate(f"down.{runs}", resources=listed, count=len(services)))
-        return join_sentences(sentences, self._lang)
-
-    def _describe_problem(self, side: int) -> str:
-        """Return the predicate of a sentence about a run's risk to data or its lasting outage, or "" for neither."""
-        outcome, other_outcome = self._summaries[self.resource][side], self._summaries[self.resource][1 - side]
-        run, other = self._runs[side], self._runs[1 - side]
-        nodes = format_list(outcome.promoted or outcome.nodes, self._lang)
-        if not self.resource:
-            return ""
-        if outcome.state == "duplicated":
-            return self._translate("end.duplicated.promoted" if outcome.promoted else "end.duplicated", nodes=nodes)
-        if outcome.state == "blocked" and not run.replay.timeline().is_down(self.resource):
-            return self._translate("end.blocked.serving", nodes=nodes)
-        if not outcome.is_healthy:
-            key = outcome.state if outcome.state in ("blocked", "absent") else "down"
-            return self._translate(f"end.{key}", nodes=nodes)
-        margin = TOLERANCE_SECONDS if other_outcome.duplicated else 0
-        if outcome.duplicated > other_outcome.duplicated + margin:
-            return self._translate("end.was_duplicated", time=format_duration(outcome.duplicated, self._lang))
-        if reasons.has_acted_without_quorum(run) and not reasons.has_acted_without_quorum(other):
-            return self._translate("end.inquorate")
-        if reasons.is_unprotected(run, other):
-            return self._translate("end.unfenced")
-        return ""
-
-    def _find_worse_side(self) -> int:
-        """Return the run that risks data, or else is still down, or else was down for longer. A tie gives 1."""
-
-        def rank(side: int) -> tuple[bool, bool, bool, float]:
-            outcome = self._summaries[self.resource][side]
-            has_problem = bool(self._describe_problem(side))
-            has_risk = has_problem and outcome.is_healthy
-            return outcome.state == "duplicated", has_risk, has_problem, round(outcome.downtime)
-
-        return max((1, 0), key=rank)
+        risk = "" if "duplicated" in self._facts else self._translate("fact.risk")  # Once is enough.
+        for endings, names in services_by_endings.items():
+            before, after = (self._translate(f"ending.{ending}", risk=risk) for ending in endings)
+            key = "end.same" if before == after else "end.other"
+            resources = format_list(names, self._lang)
+            sentences.append(self._translate(key, count=len(names), resources=resources, before=before, after=after))
+        return sentences
 
     def _describe_sameness(self) -> str:
-        """Say that the results are the same. The wording is narrower if other resources or the fencings differ."""
-        has_other_difference = any(list_differences(*pair) for pair in self._summaries.values())
-        old_fenced = sorted(event.node for event in self._original_timeline.fencings)
-        new_fenced = sorted(event.node for event in self._alternative_timeline.fencings)
-        if has_other_difference or old_fenced != new_fenced:
+        """Say that the results are the same. The wording is narrower if anything that is no service differs."""
+        if self.before.fenced != self.after.fenced or any(map(self._has_other_result, self._list_primitives())):
             return self._translate("same.services")
         return self._translate("same.by_chance" if self._is_chance() else "same")
 
-    def _contrast_results(self, *, is_chance: bool) -> str:
-        """Give the final nodes and the downtime of two runs with the same problem or none, as far as they differ."""
-        before, after = self.before, self.after
-        # The promoted instance of a clone matters most, unless only another instance differs.
-        old_nodes, new_nodes = before.promoted, after.promoted
-        if old_nodes == new_nodes:
-            old_nodes, new_nodes = before.nodes, after.nodes
-        parts = []
-        if old_nodes and new_nodes and old_nodes != new_nodes:
-            parts.append("nodes")
-        if abs(after.downtime - before.downtime) > TOLERANCE_SECONDS or not parts:
-            parts.append("chance" if is_chance and not parts else "downtime")
-        return self._translate(
-            f"end.{'.'.join(parts)}",
-            resource=self.resource,
-            old_nodes=format_list(old_nodes, self._lang),
-            new_nodes=format_list(new_nodes, self._lang),
-            before=format_duration(before.downtime, self._lang),
-            after=format_duration(after.downtime, self._lang),
-        )
+    def _list_primitives(self) -> set[str]:
+        """Return the primitives of both runs, except a fence device that only one has."""
+        old, new = (timeline.configuration for timeline in self._timelines)
+        return {*old.primitives, *new.primitives} - (old.fence_devices ^ new.fence_devices)
 
-    # The first step at which the runs differ
-
-    def _describe_first_step(self, branches: tuple[Branch, Branch] | None) -> str:
-        """Name the step before the first decision that differs or, without one, before the first outage that does."""
-        moments = []  # Each has a run and a time in seconds.
-        if branches:
-            moments = [(each.session, each.decision.event.time / 1000) for each in branches if each.decision]
-            if not moments:
-                return self._translate("first.start")
-        else:
-            old, new = (run.replay.timeline().list_unavailable_periods([self.resource]) for run in self._runs)
-            for (start, end), (new_start, new_end) in zip(old, new, strict=False):
-                if abs((end - start) - (new_end - new_start)) > TOLERANCE_SECONDS:
-                    moments.append((self._runs[0], start))
-        if not moments:
-            return ""
-        run, seconds = moments[0]
-        steps = run.replay.timeline().steps
-        earlier = [step for step in steps if step.time <= seconds and step.verb != "wait"]
-        return self._translate("first.step", step=_name_step(earlier[-1], steps, self._lang)) if earlier else ""
+    def _has_other_result(self, primitive: str) -> bool:
+        """Return whether a primitive, such as a ping or a member of a group, has other nodes or another downtime."""
+        old_nodes, new_nodes = (run.running().get(primitive) for run in self._runs)
+        old, new = (sum_periods(timeline.list_unavailable_periods([primitive])) for timeline in self._timelines)
+        return old_nodes != new_nodes or abs(new - old) > TOLERANCE_SECONDS
 
     # The reason
 
+    def _name_first_step(self, branches: tuple[Branch, Branch]) -> str:
+        """Name the step before the first decision that differs, or return "" if the runs differ from the start."""
+        for branch in branches:
+            if branch.decision:
+                steps = branch.session.replay.timeline().steps
+                seconds = branch.decision.event.time / 1000
+                earlier = [step for step in steps if step.time <= seconds and step.verb != "wait"]
+                return _name_step(earlier[-1], steps, self._lang) if earlier else ""
+        return ""
+
     def _list_findings(self, branches: tuple[Branch, Branch]) -> list[_Finding]:
-        """Return what keeps only one run down, and what each did where they first differ, the worse one first."""
+        """Return what keeps only one run down, and what each did where they first differ, the alternative first."""
         lang = self._lang
-        worse = self._find_worse_side()
-        outcomes = self._summaries[self.resource]
+        outcomes = self.before, self.after
         findings = []
-        for side in (worse, 1 - worse):
+        for side in (1, 0):
             state = outcomes[side].state
             if state in ("running", "promoted", "duplicated", outcomes[1 - side].state):
                 continue
@@ -393,19 +403,20 @@ class ComparisonWriter:
             needs_node = not (status and status.resources.get(self.primitive))  # on-fail=ignore keeps it "Started".
             event = self._translate("decision.nowhere", resource=self.primitive) if is_shared and needs_node else ""
             if obstacle.full:
-                is_later = any(each.positions[side] >= branches[side].end for each in self._builder.actions)
-                findings.append(_Finding(side, event, obstacle, is_later))
+                findings.append(_Finding(side, event, obstacle))
 
         members = self._original_timeline.list_members(self.resource)
+        step = self._name_first_step(branches)
         decided = [reasons.explain_branch(branches[side], branches[1 - side], self.primitive, lang) for side in (0, 1)]
-        first = worse if any(branch.decision for branch in branches) else 1  # Only the change can alter the start.
-        for side in (first, 1 - first):
+        for side in (1, 0):
             event, reason = decided[side]
             _, other_reason = decided[1 - side]
             expiry = reasons.explain_expiry(branches[side], branches[1 - side], members, lang)
             if self._is_about_change(expiry):
                 reason = expiry
-            findings.append(_Finding(side, event, reasons.Reason() if reason.full == other_reason.full else reason))
+            is_shared = reason.full == other_reason.full
+            is_decision = branches[side].decision is not None
+            findings.append(_Finding(side, event, reasons.Reason() if is_shared else reason, step, is_decision))
         return findings
 
     def _is_about_change(self, reason: reasons.Reason) -> bool:
@@ -419,31 +430,29 @@ class ComparisonWriter:
                 options.add(specs[change.name].option)
         return not options.isdisjoint(reason.settings)
 
-    def _tell(self, finding: _Finding, event: str, reason: str) -> str:
-        """Return a sentence about the run of a finding, with an event, a reason, or both."""
+    def _tell(self, finding: _Finding, reason: str) -> str:
+        """Return a sentence about the run of a finding, with its event, a wording of its reason, or both."""
+        event = finding.event
         reason = self._continue_sentence(reason)
         text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
         text = text or event + translate("sentence.end", self._lang)
-        suffix = ".later" if finding.is_later else ""
-        return self._translate(f"why.{_RUN_NAMES[finding.side]}{suffix}", text=text)
+        suffix = {None: "", "": ".start"}.get(finding.step, ".after")
+        return self._translate(f"why.{_RUN_NAMES[finding.side]}{suffix}", step=finding.step, text=text)
 
-    def _list_wordings(self, step: str, finding: _Finding) -> list[list[str]]:
-        """Return the ways to tell the first step and a finding, from long to short."""
-        tell = partial(self._tell, finding)
-        event, (full, brief, _) = finding.event, finding.reason
-        wordings = []
-        for reason in filter(None, [full, brief]):
-            wordings += [[step, tell(event, reason)], [step, tell("", reason)]]
-        if full:
-            wordings.append([tell("", full)])
-        if event:
-            wordings.append([step, tell(event, "")])
-        return [*wordings, [step], []]
+    def _list_wordings(self, finding: _Finding) -> list[str]:
+        """Return the ways to tell a finding with its reason, from long to short.
+
+        The event always stays, because its reason alone may be true of both runs. A state keeps its step, because it
+        would otherwise read as the end of the run.
+        """
+        variants = [finding, finding._replace(step=None)] if finding.is_decision else [finding]
+        full, brief, _ = finding.reason
+        return [self._tell(variant, text) for text in (full, brief) if text for variant in variants]
 
     def _continue_sentence(self, text: str) -> str:
         """Return a sentence without its initial capital, unless that belongs to a name."""
         word = text.partition(" ")[0]
-        is_name = word in ("Corosync", "Pacemaker", *self._runs[0].nodes, *self._summaries)
+        is_name = word in ("Corosync", "Pacemaker", *self._runs[0].nodes, *self._original_timeline.resources)
         return text if is_name or not word.istitle() else text[0].lower() + text[1:]
 
     def _explain_same_decisions(self) -> str:
@@ -459,7 +468,7 @@ class ComparisonWriter:
             if fact:
                 return fact
         obstacle = "" if self.after.is_healthy else reasons.explain_state(self._runs[1], self.primitive, lang).full
-        return obstacle or self._translate("why.same_decisions", resource=self.resource)
+        return obstacle or self._translate("why.same_decisions", resource=self._name_service(self.resource))
 
     def advise_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return sentences on how enforcing quorum would have been safer, or none if it would not.
@@ -469,7 +478,7 @@ class ComparisonWriter:
         lang = self._lang
         runs = observe_runs(trial)
         # `self.after` is the result of ignoring the loss of quorum, and `enforced` is that of the trial.
-        _, enforced = summarize_resources(*runs, self.resource)[self.resource]
+        _, enforced = summarize_services(*runs).get(self.resource, (self.before, self.after))
         ends_split = self.after.state == "duplicated"
         overlaps_less = ends_split or enforced.duplicated < self.after.duplicated - TOLERANCE_SECONDS
         fences_fewer = len(enforced.fenced) < len(self.after.fenced)
@@ -478,9 +487,10 @@ class ComparisonWriter:
             return []
         added_count = len(self._builder.added_nodes)
         inquorate = format_list(reasons.list_inquorate(self._alternative_timeline), lang)
+        outcome = self._describe_outcome(enforced, enforced, runs[1].replay.timeline())
         return [
             self._translate("why.quorum.defeats", count=added_count, nodes=inquorate),
-            self._translate("why.quorum.enforced", outcome=self._describe_outcome(enforced, runs[1].replay.timeline())),
+            self._translate("why.quorum.enforced", outcome=outcome),
         ]
 
     # The phases of the downtime

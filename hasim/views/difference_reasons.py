@@ -135,7 +135,7 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
             reason = _explain_fencing(session, episode, event, lang)
-            if _is_about_race(reason) and read_setting(other.world, "fencing").get("") is False:  # Only one run races.
+            if event.rival and read_setting(other.world, "fencing").get("") is False:  # Only one run races.
                 reason = Reason(translate("what_if.why.must_fence", lang, node=event.node), "", ("stonith-enabled",))
             return text, reason
 
@@ -147,10 +147,6 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     if attempts > 1 and read_setting(branch.world, "start_failure_is_fatal").get("") is False:
         return text, Reason(translate("what_if.why.retries", lang), settings=("start-failure-is-fatal",))
     return text, Reason()
-
-
-def _is_about_race(reason: Reason) -> bool:
-    return any(setting.startswith("pcmk_delay") for setting in reason.settings if setting)
 
 
 def _differ_in_policy(branch: Branch, other: Branch) -> bool:
@@ -211,24 +207,6 @@ def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: 
     if reaction and "stonith-enabled" in reaction.settings:  # Its reason is the loss of the node, which both runs have.
         return Reason(translate("what_if.why.must_fence", lang, node=fencing.node))
     return _get_reason(reaction)
-
-
-def is_unprotected(session: Replay, other: Replay) -> bool:
-    """Return whether `session` has fencing disabled, and has fenced no node although `other` fenced a lost one."""
-    fencings = (each for episode in other.replay.timeline().episodes for each in episode.fencings)
-    has_lost_node = any(each.decision and is_outside_partition(each.decision.cib, each.node) for each in fencings)
-    has_omitted_fencing = has_lost_node and not session.replay.timeline().fencings
-    return has_omitted_fencing and not read_setting(session.world, "fencing").get("")
-
-
-def has_acted_without_quorum(session: Replay) -> bool:
-    """Return whether a node decided without quorum to take over a resource or to fence another node."""
-    decisions = []
-    for episode in session.replay.timeline().episodes:
-        decisions += [each.decision for each in episode.outcomes if each.kind in ("started", "moved", "promoted")]
-        # `each.decision.node` is the DC that decided, and `each.node` is the target.
-        decisions += [each.decision for each in episode.fencings if each.decision and each.decision.node != each.node]
-    return any(each.cib.root.get("have-quorum") == "0" for each in decisions)
 
 
 def describe_setting(

@@ -1,29 +1,36 @@
-"""Measure what became of every resource in two sessions, and rank the differences."""
+"""Measure the same facts about every service in two sessions, and list those that differ. Nothing ranks the runs."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Final, Literal, NamedTuple
 
 from hasim.core.failcount import sum_fail_counts
+from hasim.core.settings import read_property
+from hasim.i18n.display import format_seconds, subtract_duplicated
+from hasim.replay.history.episodes import Outcome
 from hasim.replay.history.timeline import Timeline, sum_periods
 from hasim.replay.replay import Replay
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord
-from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series
+from hasim.simulator.stack.status.viewpoint import is_outside_partition
+from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series, find_service
 
 TOLERANCE_SECONDS: Final = 0.5
 """Durations that differ by no more than this are the same."""
 _MOVE_SECONDS: Final = 10.0
 """The difference in downtime that is as notable as ending up on another node."""
-_UNCERTAIN, _ORDINARY, _DUPLICATED_IN_ONE, _OTHER_STATE, _ENDS_DUPLICATED = range(5)
-"""The values of `Difference.severity`, from the least to the most severe."""
+
+Fact = Literal["ending", "duplicated", "unfenced_takeovers", "fencings", "skipped", "down", "promoted", "nodes"]
+"""The attributes of `ServiceOutcome` that a comparison tells, in the order in which it does."""
+_CLUSTER_FACTS: Final = ("fencings", "skipped")
+"""The facts that are the same for every service of a run."""
 
 
-class ResourceOutcome(NamedTuple):
-    """What became of a primitive, group, or clone. `Comparison.summary` describes the fields."""
+class ServiceOutcome(NamedTuple):
+    """What became of a whole service in one run. `Comparison.summary` describes all fields but the last."""
 
     resource: str
     state: str
@@ -33,208 +40,170 @@ class ResourceOutcome(NamedTuple):
     outages: int
     downtime: float
     duplicated: float
+    unfenced_takeovers: int
+    fencings: int
     fenced: tuple[str, ...]
     skipped: int
+    has_open_outage: bool
+
+    @property
+    def ending(self) -> str:
+        """How it ends: "running", "down", "duplicated", "absent", or "blocked" while it still serves its clients."""
+        if self.state in ("duplicated", "absent"):
+            return self.state
+        if self.has_open_outage or self.state in ("stopped", "unpromoted"):
+            return "down"
+        return "blocked" if self.state == "blocked" else "running"
 
     @property
     def is_healthy(self) -> bool:
-        """Whether the resource ends up working as it should."""
-        return self.state in ("running", "promoted")
+        """Whether the service ends up working as it should."""
+        return self.ending == "running"
+
+    @property
+    def down(self) -> float:
+        """The seconds of `downtime` in which it did not run on too many nodes."""
+        return subtract_duplicated(self.downtime, self.duplicated)
 
 
-class Difference(NamedTuple):
-    """One way in which a resource fares differently. Differences sort by `severity`, and then by `seconds`."""
-
-    severity: int
-    seconds: float
-    kind: Literal["duplicated", "placement", "downtime", "outages"]
+OutcomePair = tuple[ServiceOutcome, ServiceOutcome]
 
 
-SummaryPair = tuple[ResourceOutcome, ResourceOutcome]
+def summarize_services(first: Replay, second: Replay) -> dict[str, OutcomePair]:
+    """Return the outcomes in both sessions of each service that either has, or of "" if neither has one."""
+    timelines = first.replay.timeline(), second.replay.timeline()
+    names = dict.fromkeys(name for timeline in timelines for name in timeline.configuration.services)
+    before, after = map(build_placement_series, timelines)
+    return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in names or [""]}
 
 
-def summarize_resources(first: Replay, second: Replay, preferred: str) -> dict[str, SummaryPair]:
-    """Return the outcomes in both sessions of `preferred`, the original's primitives, and each service and member."""
-    original = first.replay.timeline()
-    alternative = second.replay.timeline()
-    names = [preferred, *original.configuration.primitives]
-    for configuration in (original.configuration, alternative.configuration):
-        for service in configuration.services:
-            names += [*configuration.members[service], service]
-    before = build_placement_series(original)
-    after = build_placement_series(alternative)
-    return {name: (_summarize(first, name, before), _summarize(second, name, after)) for name in dict.fromkeys(names)}
-
-
-def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ResourceOutcome:
-    """Return what became of a primitive, group, or clone in one session."""
+def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[PlacementSegment]]) -> ServiceOutcome:
+    """Return what became of a service in one session."""
     timeline = session.replay.timeline()
-    members = timeline.configuration.members.get(name, (name,))
-    series = [placement[member] for member in members if member in placement]
-    # The last member of a group runs only where all others do.
-    final = series[-1].current if series else PlacementSegment()
+    members = timeline.configuration.members.get(name) or (name,)
+    segments = [placement[member].current for member in members if member in placement] or [PlacementSegment()]
+    is_duplicated = any(row.end is None for row in timeline.select_multiple_active([name]))
+    # The last member of a group runs only where all others do, but any of them can be the one that runs twice.
+    final = max(segments, key=lambda segment: len(segment.nodes)) if is_duplicated else segments[-1]
     if not final.nodes:  # The processes of a resource that has failed to stop still exist.
         final = final._replace(nodes=tuple(session.running().get(members[-1], ())))
     # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
-
-    outages = timeline.select_outages([name])
-    is_down = timeline.is_down(name)
-    split_brains = timeline.select_multiple_active([name])
-    duplicated = sum_periods((row.start, timeline.resolve_end(row.end)) for row in split_brains)
-    is_duplicated = any(row.end is None for row in split_brains)
-
-    state = _classify_end(session, name, final, is_duplicated=is_duplicated, is_down=is_down, has_failed=bool(counts))
-    return ResourceOutcome(
+    return ServiceOutcome(
         resource=name,
-        state=state,
+        state="duplicated" if is_duplicated else _classify_end(session, name, final, has_failed=bool(counts)),
         nodes=final.nodes,
         promoted=final.promoted,
         fail_count=sum_fail_counts(counts.values()),
-        outages=len(outages),
+        outages=len(timeline.select_outages([name])),
         downtime=sum_periods(timeline.list_unavailable_periods([name])),
-        duplicated=duplicated,
+        duplicated=timeline.measure_duplicated([name], timeline.start, None),
+        unfenced_takeovers=max(_count_unfenced_takeovers(timeline, member) for member in members),
+        fencings=len(timeline.fencings),
         fenced=tuple(dict.fromkeys(event.node for event in timeline.fencings)),
         skipped=sum(action.is_skipped for action in timeline.actions),
+        has_open_outage=timeline.is_down(name),
     )
 
 
-def _classify_end(
-    session: Replay, name: str, final: PlacementSegment, *, is_duplicated: bool, is_down: bool, has_failed: bool
-) -> str:
-    """Return the `ResourceOutcome.state` of a resource that ends with the placement `final`."""
-    configuration = session.replay.timeline().configuration
-    if name not in configuration.members:
+def _classify_end(session: Replay, name: str, final: PlacementSegment, *, has_failed: bool) -> str:
+    """Return the `ServiceOutcome.state` of a service that ends with the placement `final`, on no node too many."""
+    timeline = session.replay.timeline()
+    members = timeline.configuration.members.get(name)
+    if not members:
         return "absent"
     if not final.nodes:
         return "stopped"
-    if is_duplicated:
-        return "duplicated"
-    if has_failed and _is_blocked(session, name):
+    if has_failed and _is_blocked(session, members):
         return "blocked"
-    if name in configuration.promotable and not final.promoted:
+    if members[-1] in timeline.configuration.promotable and not final.promoted:
         return "unpromoted"
-    if is_down:
+    if timeline.is_down(name):
         return "unavailable"
     return "promoted" if final.promoted else "running"
 
 
-def _is_blocked(session: Replay, name: str) -> bool:
-    """Return whether a resource has failed and the cluster cannot recover it."""
+def _is_blocked(session: Replay, members: Collection[str]) -> bool:
+    """Return whether any member of a service has failed and the cluster cannot recover it."""
     cib = session.cib()
     if not cib:
         return False
-    resource = unpack_cached(cib, int(session.world.now), session.world.timezone).resource(name)
-    return resource is not None and resource.failed and resource.blocked
+    working_set = unpack_cached(cib, int(session.world.now), session.world.timezone)
+    return any(leaf.configured_id in members and leaf.failed and leaf.blocked for leaf in working_set.leaves())
 
 
-def list_differences(before: ResourceOutcome, after: ResourceOutcome) -> list[Difference]:
-    """Return the ways in which a resource fares differently, starting with the largest.
+def _count_unfenced_takeovers(timeline: Timeline, primitive: str) -> int:
+    """Return how often a primitive, or the promoted role of a clone, was taken from a lost node without fencing."""
+    is_clone = primitive in timeline.cloned
+    begin_kinds, end_kind = (("promoted",), "demoted") if is_clone else (("started", "moved", "restarted"), "stopped")
+    rows = (row for row in timeline.placement if row.resource == primitive)
+    host = next((row.node for row in rows if row.role == "Promoted" or not is_clone), "")
+    stop = None  # The outcome with which `host` has given the primitive up.
+    count = 0
+    for outcome in (each for episode in timeline.episodes for each in episode.outcomes if each.resource == primitive):
+        if outcome.kind == end_kind and outcome.node == host:
+            stop = outcome
+        elif outcome.kind in begin_kinds:
+            # A node that stops its resources in another partition cannot report that.
+            is_stop_known = stop is not None and not is_outside_partition(stop.decision.cib, outcome.node)
+            count += outcome.kind != "restarted" and not is_stop_known and _has_skipped_fencing(outcome, host)
+            host, stop = outcome.node, None
+    return count
 
-    `before` is its outcome in the original session, and `after` in the alternative. Their `duplicated` is the time for
-    which it was active on too many nodes.
-    """
-    if before.state != after.state:
-        severity = _ENDS_DUPLICATED if "duplicated" in (before.state, after.state) else _OTHER_STATE
-        return [Difference(severity, 0, "placement")]
-    differences = []
-    # The duration of a problem that continues in both sessions depends on when they happen to end.
-    duration_severity = _ORDINARY if after.is_healthy else _UNCERTAIN
 
+def _has_skipped_fencing(outcome: Outcome, node: str) -> bool:
+    """Return whether the cluster decided on an outcome with fencing disabled, after it had lost a node unexpectedly."""
+    cib = outcome.decision.cib
+    is_expected = any(state.get("uname") == node and state.get("expected") == "member" for state in cib.status.children)
+    return is_expected and is_outside_partition(cib, node) and not read_property(cib, "fencing")
+
+
+def list_differences(before: ServiceOutcome, after: ServiceOutcome) -> list[Fact]:
+    """Return the facts that differ between two outcomes of a service, in a fixed order."""
     duplicated_change = abs(after.duplicated - before.duplicated)
-    is_duplicated_in_one = bool(after.duplicated) != bool(before.duplicated)
-    if is_duplicated_in_one:
-        differences.append(Difference(_DUPLICATED_IN_ONE, duplicated_change, "duplicated"))
-    elif duplicated_change > TOLERANCE_SECONDS:
-        differences.append(Difference(duration_severity, duplicated_change, "duplicated"))
-
-    is_elsewhere = (after.nodes, after.promoted) != (before.nodes, before.promoted)
-    if is_elsewhere:
-        # Ending up on another node ranks like this many seconds of downtime.
-        differences.append(Difference(_ORDINARY, _MOVE_SECONDS, "placement"))
-
-    downtime_change = abs(after.downtime - before.downtime)
-    if downtime_change > TOLERANCE_SECONDS:
-        differences.append(Difference(duration_severity, downtime_change, "downtime"))
-    elif after.outages != before.outages and not is_elsewhere:
-        differences.append(Difference(_ORDINARY, downtime_change, "outages"))
-    return sorted(differences, reverse=True)
-
-
-def choose_subject(summaries: Mapping[str, SummaryPair], timeline: Timeline, preferred: str) -> str:
-    """Return the resource with clients that differs most. A tie, or no difference at all, favors `preferred`.
-
-    Of equally severe differences, those of a service that the user acted on come first. A member stands for its
-    service only if it has the same outages, so a running IP address never stands for a website that is down.
-    """
-    members = timeline.configuration.members
-    service_of: dict[str, str] = {}  # The service of each member, and of the service itself.
-    for service in timeline.configuration.services:
-        service_of |= dict.fromkeys((service, *members[service]), service)
-
-    def represents_service(name: str) -> bool:
-        return _has_same_outages(summaries[name], summaries[service_of.get(name, name)])
-
-    largest: dict[str, Difference] = {}  # The largest difference of each candidate.
-    for name, (before, after) in summaries.items():
-        has_clients = name in service_of or name not in members  # The latter is a service that a command created.
-        if has_clients and represents_service(name) and (differences := list_differences(before, after)):
-            largest[name] = differences[0]
-    if not largest:
-        return preferred if represents_service(preferred) else service_of[preferred]
-    largest = _prefer_acted_on(largest, timeline, service_of)
-    top = max(largest.values())
-
-    def rank(name: str) -> tuple[bool, ...]:
-        """Return the criteria that favor a candidate, starting with the most important one."""
-        difference = largest[name]
-        is_largest = difference.severity == top.severity and difference.seconds >= top.seconds - TOLERANCE_SECONDS
-        is_primitive = members.get(name, (name,)) == (name,)
-        is_moved_instance = difference.kind == "placement" and name in timeline.cloned
-        is_promoted_twice = any(each.state == "duplicated" and each.promoted for each in summaries[name])
-        return (
-            is_largest,
-            is_primitive,
-            is_promoted_twice,
-            not is_moved_instance,
-            name == preferred,
-        )
-
-    return max(reversed(largest), key=rank)  # Of equally ranked resources, the last one wins.
+    is_placed_in_both = before.ending == after.ending and bool(before.nodes and after.nodes)
+    is_promoted_elsewhere = before.promoted != after.promoted and bool(before.promoted and after.promoted)
+    differs: dict[Fact, bool] = {
+        "ending": before.ending != after.ending,
+        "duplicated": duplicated_change > TOLERANCE_SECONDS or bool(before.duplicated) != bool(after.duplicated),
+        "unfenced_takeovers": before.unfenced_takeovers != after.unfenced_takeovers,
+        "fencings": before.fencings != after.fencings,
+        "skipped": before.skipped != after.skipped,
+        "down": abs(after.down - before.down) > TOLERANCE_SECONDS,
+        "promoted": is_placed_in_both and is_promoted_elsewhere,
+        "nodes": is_placed_in_both and not is_promoted_elsewhere and before.nodes != after.nodes,
+    }
+    if not any(differs.values()) and before.outages != after.outages:
+        # Another outage is a difference however short it is, provided that the rounded totals show it.
+        differs["down"] = format_seconds(before.down) != format_seconds(after.down)
+    return [fact for fact, is_different in differs.items() if is_different]
 
 
-def _has_same_outages(member: SummaryPair, service: SummaryPair) -> bool:
-    """Return whether a member has the outages of its whole service, which the plot shows, in both sessions."""
-    for own, whole in zip(member, service, strict=True):
-        is_same_length = abs(own.downtime - whole.downtime) <= TOLERANCE_SECONDS
-        if not is_same_length or (own.outages, own.is_healthy) != (whole.outages, whole.is_healthy):
-            return False
-    return True
-
-
-def _prefer_acted_on(
-    differences: dict[str, Difference], timeline: Timeline, service_of: Mapping[str, str]
-) -> dict[str, Difference]:
-    """Return only the differences of the services that the user acted on, unless another one is more severe."""
+def choose_service(outcomes: Mapping[str, OutcomePair], timeline: Timeline, preferred: str) -> str:
+    """Return the service that differs most. A tie, or no difference at all, favors the one that has `preferred`."""
     targets = {name for action in timeline.actions for name in action.targets if name not in timeline.cloned}
-    services = {service_of.get(name, name) for name in targets}
-    acted_on = {name: difference for name, difference in differences.items() if service_of.get(name) in services}
-    if acted_on and max(acted_on.values()).severity == max(differences.values()).severity:
-        return acted_on
-    return differences
+    acted_on = {find_service(timeline, name) for name in targets}
+    preferred_service = find_service(timeline, preferred)
 
+    def rank(name: str) -> tuple[tuple[float, ...], bool]:
+        before, after = outcomes[name]
+        facts = set(list_differences(before, after)).difference(_CLUSTER_FACTS)
+        if not facts:
+            return (), name == preferred_service
+        is_elsewhere = not facts.isdisjoint(["promoted", "nodes"])
+        criteria = (
+            "ending" in facts,
+            "duplicated" in facts,
+            # The length of an outage that continues depends on when the runs happen to end.
+            before.is_healthy and after.is_healthy,
+            name in acted_on,
+            round(max(abs(after.downtime - before.downtime), _MOVE_SECONDS * is_elsewhere)),
+            bool(before.promoted or after.promoted),
+            name not in timeline.cloned,
+        )
+        return criteria, name == preferred_service
 
-def choose_member(summaries: Mapping[str, SummaryPair], timeline: Timeline, resource: str, preferred: str) -> str:
-    """Return the primitive that represents a resource: of the members that end down, the one that differs most."""
-    members = timeline.configuration.members.get(resource, (resource,))
-
-    def rank(name: str) -> tuple[bool, list[Difference], bool]:
-        before, after = summaries[name]
-        ends_down = not (before.is_healthy and after.is_healthy)
-        largest = list_differences(before, after)[:1]  # An empty list ranks lowest.
-        return ends_down, largest, name == preferred
-
-    return max(members, key=rank)
+    return max(outcomes, key=rank)
 
 
 def compare_phases(first: Timeline, second: Timeline, resource: str) -> dict[str, list[float]]:

@@ -66,7 +66,7 @@ def test_text_is_short_and_agrees_with_placement_and_downtime(seed: int) -> None
         assert seconds == pytest.approx(session.downtime(comparison.resource)["seconds"].sum())
         total = format_downtime(session, comparison.resource)
         # A total that includes a split brain is followed by its parts.
-        assert not seconds or any(text in outcome for text in (f"down for {total}", f"{total}: ", f"nodes {total}"))
+        assert not seconds or any(text in outcome for text in (f"down for {total}", f"total {total} "))
 
 
 def test_subject_is_resource_that_differs_and_not_last_one_affected() -> None:
@@ -116,7 +116,7 @@ def test_split_brain_does_not_read_as_better_in_either_direction() -> None:
     assert comparison.summary()["duplicated"].tolist() == pytest.approx([0, 160], abs=2)
     for each in (comparison, comparison.alternative.what_if(no_quorum_policy="stop")):
         assert "(split brain)" in " ".join(each.outcomes)
-        assert "can corrupt data" in split_sentences(each.explanation)[0]
+        assert "risking data corruption" in split_sentences(each.explanation)[0]
         assert "no downtime" not in str(each)
 
 
@@ -150,8 +150,8 @@ def test_first_differing_decision_has_its_reason(is_followed_by_unrelated_action
     if is_followed_by_unrelated_action:
         cluster.standby("n3")
     text = cluster.what_if(migration_threshold=3).explanation
-    assert text.startswith("With the change, web ends on n1 instead of n2. The runs first differ at “kill web” no. 2. ")
-    assert "With the change, web restarts on n1: the monitor" in text
+    assert text.startswith("With the change, web ends up on n1 instead of n2. ")
+    assert "After “kill web” no. 2 with the change, web restarts on n1: the monitor" in text
     assert text.endswith("fail count (2) was below migration-threshold (3).")
 
 
@@ -179,7 +179,7 @@ def test_placement_before_first_action_is_first_difference() -> None:
     cluster = create_cluster(preferred_node="n1")
     cluster.power("n1", on=False)
     text = cluster.what_if(preferred_node="n3").explanation
-    assert "The runs differ from the start. With the change, vip starts out on n3" in text
+    assert "With the change, at first, vip starts out on n3" in text
     assert "prefer n3" in text
 
 
@@ -188,7 +188,7 @@ def test_stop_after_different_start_is_explained() -> None:
     cluster.add_resource("web")
     cluster.standby("n2")
     explanation = cluster.what_if(command="crm resource ban web n1").explanation
-    assert explanation.startswith("With the change, web is still down; originally, it runs on n1.")
+    assert explanation.startswith("With the change, web ends up down instead of running normally")
     assert "standby" in explanation
 
 
@@ -203,7 +203,7 @@ def test_second_failed_start_is_named() -> None:
     session.run("node1", "echo Bogus >> /etc/httpd/conf/httpd.conf")
     session.kill("httpd")
     text = session.what_if(command="crm configure property start-failure-is-fatal=false").explanation
-    assert "With the change, 2 attempts to start httpd on node1 fail: start-failure-is-fatal=false" in text
+    assert "with the change, 2 attempts to start httpd on node1 fail: start-failure-is-fatal=false" in text
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -229,8 +229,8 @@ def test_gain_from_disabling_fencing_names_its_risk(change: dict[str, Any]) -> N
     cluster.add_resource("web")
     cluster.power("n1", on=False)
     fenced = cluster.what_if(fencing=True)
-    assert "can corrupt data" in fenced.explanation
-    assert "can corrupt data" in fenced.alternative.what_if(**change).explanation
+    assert "risking data corruption" in fenced.explanation
+    assert "risking data corruption" in fenced.alternative.what_if(**change).explanation
 
 
 def test_failure_that_calls_for_fencing_is_named() -> None:
@@ -239,19 +239,20 @@ def test_failure_that_calls_for_fencing_is_named() -> None:
     assert "has on-fail=fence" in cluster.what_if(command="crm configure op_defaults on-fail=fence").explanation
 
 
-def test_gain_from_ignoring_quorum_names_its_risk() -> None:
+def test_gain_from_another_takeover_without_fencing_names_its_risk() -> None:
     cluster = create_cluster()
     cluster.power("n1", on=False)
     cluster.power("n2", on=False)
-    assert "without quorum, which risks" in cluster.what_if(no_quorum_policy="ignore").explanation
-    assert "risk" not in cluster.what_if(node_count=5).explanation
+    for change in ({"no_quorum_policy": "ignore"}, {"node_count": 5}):
+        text = cluster.what_if(**change).explanation
+        assert "2 takeovers without fencing (risking data corruption) instead of 1" in text
 
 
 def test_policy_is_named_if_node_is_fenced_either_way() -> None:
     cluster = create_cluster(fencing=True)
     cluster.partition(cluster.running()["web"])
     text = cluster.what_if(no_quorum_policy="freeze").explanation
-    assert "Originally, vip is stopped on n2: n2 lost quorum, so no-quorum-policy=stop" in text
+    assert "with the change, vip is not stopped on n2: n2 lost quorum, and no-quorum-policy=freeze" in text
 
 
 def test_second_primary_is_subject() -> None:
@@ -299,7 +300,7 @@ def test_unchanged_result_reports_the_outage_that_clients_saw() -> None:
     comparison = session.what_if(no_quorum_policy="stop")
     seconds = session.downtime(comparison.summary()["resource"].iloc[0])["seconds"].sum()
     assert seconds == pytest.approx(session.downtime()["seconds"].sum(), abs=0.5)
-    assert f"{format_duration(seconds, 'en')}: down " in str(comparison)
+    assert f"total {format_duration(seconds, 'en')} (down " in str(comparison)
 
 
 def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node() -> None:
@@ -307,8 +308,8 @@ def test_a_change_that_leaves_a_resource_stopped_names_the_obstacle_on_each_node
     for _ in range(3):
         session.kill("httpd")
     text = session.what_if(migration_threshold=1).explanation
-    assert text.startswith("With the change, httpd is still down; originally, it runs on node2.")
-    assert "Later, with the change, httpd reached its migration threshold on node1 and node2" in text
+    assert text.startswith("With the change, web ends up down instead of running normally")
+    assert "With the change, httpd reached its migration threshold on node1 and node2" in text
     assert "node2 is in standby" in session.what_if(command="crm node standby node2").explanation
 
 
@@ -340,9 +341,8 @@ def test_resource_that_failed_to_stop_is_blocked_and_has_the_larger_total() -> N
     assert comparison.summary()["state"].tolist() == ["blocked", "running"]
     old, new = comparison.summary()["downtime"]
     assert old - new == pytest.approx(60, abs=1)
-    assert comparison.explanation.startswith(
-        "Originally, httpd is still down, blocked on node1; with the change, it runs"
-    )
+    assert comparison.explanation.startswith("With the change, web ends up running normally instead of down")
+    assert comparison.outcomes[0].startswith("web is blocked on node1")
 
 
 def test_slower_monitor_that_is_lucky_does_not_read_as_better() -> None:
@@ -367,17 +367,17 @@ def test_resource_that_is_about_to_start_is_not_called_down() -> None:
     for line in ("pcs resource disable db", "pcs node standby n1", "pcs resource enable db"):
         cluster.run("n1", line)
         cluster.settle()
-    assert "With the change, fs starts on n2" in cluster.what_if(preferred_node="n2").explanation
+    assert "with the change, app starts on n2" in cluster.what_if(preferred_node="n2").explanation
 
 
-def test_restart_is_credited_to_the_dependency_that_moved() -> None:
+def test_reason_is_about_the_dependency_that_moved() -> None:
     cluster = Cluster(["n1", "n2", "n3"])
     cluster.add_resource("web", migration_threshold=1)
     cluster.add_resource("db", start_time=20)
     cluster.add_resource("api", preferred_node="n3")
     cluster.add_order("db", "api")
     cluster.kill("web")
-    assert "Originally, api restarts on n3: db has to move" in cluster.what_if(stickiness=100).explanation
+    assert "db runs on n2: stickiness keeps db" in cluster.what_if(stickiness=100).explanation
 
 
 def test_run_that_is_still_down_has_its_obstacle_named_although_the_other_risks_data() -> None:
@@ -387,7 +387,7 @@ def test_run_that_is_still_down_has_its_obstacle_named_although_the_other_risks_
     cluster.heal()
     cluster.power("n2", on=False)
     text = cluster.what_if(fencing=True).explanation
-    assert "with the change, it is still down" in text
+    assert "web ends up down instead of running normally" in text
     assert "without quorum (1 of 3 votes" in text
 
 
@@ -424,7 +424,7 @@ def test_obstacle_from_a_later_step_is_not_told_as_the_first_difference() -> Non
     for _ in range(3):
         session.kill("httpd")
     *_, reason = split_sentences(session.what_if(migration_threshold=4).explanation)
-    assert "cli-ban" not in reason or reason.startswith("Later in the original, ")
+    assert "cli-ban" not in reason or reason.startswith("Originally, ")  # It names no step.
 
 
 @pytest.mark.slow
@@ -435,7 +435,7 @@ def test_running_address_does_not_stand_for_a_website_that_is_down() -> None:
     session.power("node2", on=False)
     comparison = session.what_if(fencing=True)
     assert (comparison.primitive, comparison.summary()["state"].tolist()) == ("httpd", ["stopped"] * 2)
-    assert "still down" in comparison.explanation
+    assert "In both runs, web ends up down." in comparison.explanation
     assert [patch.get_gid() for patch in comparison.plot().axes[0].patches].count("open-end") == 2
 
 
@@ -456,7 +456,12 @@ def test_every_service_that_ends_down_is_named(seed: int) -> None:
     )
     for name in names:
         ends_down = not (comparison.original.running()[name] and comparison.alternative.running()[name])
-        assert bool(re.search(rf"\b{name}\b[^.]* still down", comparison.explanation)) == ends_down
+        assert (
+            bool(
+                re.search(rf"\b{name}\b[^.]* ends? up (down|running normally instead of down)", comparison.explanation)
+            )
+            == ends_down
+        )
     assert len(comparison.explanation.split()) <= 50
 
 
@@ -467,7 +472,8 @@ def test_distant_expiry_is_awaited_only_if_it_tells_the_runs_apart(timeout: int)
     cluster.add_resource("web")
     cluster.kill("web")
     comparison = cluster.what_if(failure_timeout=timeout)
-    assert comparison.explanation.startswith("Originally, web is still down; with the change, it runs on a.")
+    assert comparison.explanation.startswith("With the change, web ends up running normally instead of down")
+    assert "instead of at least" in comparison.explanation
     cluster.configure(failure_timeout=timeout)
     assert cluster.what_if(stickiness=100).summary()["state"].tolist() == ["stopped"] * 2
 

@@ -62,17 +62,17 @@ def read_results(comparison: Comparison[Session]) -> list[tuple[Any, ...]]:
 
 def check_lower_threshold(session: Session) -> None:
     comparison = compare(session, migration_threshold=1)
-    assert read_results(comparison) == [("httpd", ("node2",), 3), ("httpd", (), 2)]
+    assert read_results(comparison) == [("web", ("node2",), 3), ("web", (), 2)]
     assert [comparison.alternative.fail_count("httpd", node) for node in session.nodes] == [1, 1]
 
 
 def check_failback(session: Session) -> None:
-    unchanged = ("httpd", ("node2",), 3)
+    unchanged = ("web", ("node2",), 3)
     assert read_results(compare(session, preferred_node="node1")) == [unchanged, unchanged]
     tie = compare(session, stickiness=0)
     assert read_results(tie) == [unchanged, unchanged]
     assert "this tie gives it no reason to move" in tie.explanation
-    assert read_results(compare(session, preferred_node="node1", stickiness=0))[1] == ("httpd", ("node1",), 4)
+    assert read_results(compare(session, preferred_node="node1", stickiness=0))[1] == ("web", ("node1",), 4)
 
 
 @EACH_EDITION
@@ -109,7 +109,7 @@ def test_fencing_recovers_blocked_resource(tools: str) -> None:
     comparison = compare(replay_to_passage("06-failure-handling", tools), fencing=True)
     assert comparison.outcomes[0].startswith("slow is blocked on node1")
     assert comparison.outcomes[1].startswith("slow runs on node2")
-    assert comparison.explanation.startswith("Originally, slow stays blocked on node1 until someone intervenes;")
+    assert comparison.explanation.startswith("With the change, slow ends up running normally instead of blocked,")
     assert not comparison.alternative.world.machines["node1"].on
     assert not comparison.notes
 

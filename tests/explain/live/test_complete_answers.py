@@ -392,7 +392,7 @@ def test_what_if_says_how_the_changed_run_ends() -> None:
     cluster.kill("web")
     cluster.wait(240)
     cluster.kill("web")
-    assert cluster.what_if(failure_timeout=600).explanation.startswith("With the change, web is still down;")
+    assert cluster.what_if(failure_timeout=600).explanation.startswith("With the change, web ends up down instead")
 
 
 def test_new_board_captions_the_last_action() -> None:

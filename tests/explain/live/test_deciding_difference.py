@@ -159,11 +159,11 @@ def test_what_if_does_not_credit_an_action_of_both_runs(release: str) -> None:
         cluster.ban("web", "ash")
     getattr(cluster, release)("web")
     explanation = cluster.what_if(stickiness=0).explanation
-    assert "Originally, web runs on elm: stickiness keeps web" in explanation
+    assert f"After “{release} web” in the original, web runs on elm: stickiness keeps web" in explanation
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "run"), [(0, 60, "With the change"), (60, 0, "Originally"), (60, 600, "Originally")]
+    ("before", "after", "run"), [(0, 60, "with the change"), (60, 0, "original"), (60, 600, "original")]
 )
 def test_what_if_names_the_run_in_which_failures_expire(before: int, after: int, run: str) -> None:
     cluster = create_cluster(migration_threshold=1, failure_timeout=before)

@@ -22,8 +22,8 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     lab_page.open_tab("what_if")
     page.wait_for_selector(PLOT)
     page.drag_and_drop(HANDLE, ".hasim-what-if [data-value='1']")
-    page.locator(PLOT, has_text="httpd is stopped").wait_for()
-    assert "What happened: httpd runs on node2" in page.text_content(PLOT)
+    page.locator(PLOT, has_text="web is stopped").wait_for()
+    assert "What happened: web runs on node2" in page.text_content(PLOT)
     assert page.eval_on_selector(".hasim-page", FITS)
     lab_page.save_screenshot("what-if")
     for setting, value in (("Fencing", "off"), ("Stickiness", "INFINITY"), ("Migration threshold", "1")):
@@ -41,7 +41,7 @@ def test_dragging_the_threshold_turns_three_kills_into_a_dead_website(lab_page: 
     page.click(".hasim-what-if-changes button:has-text('Command')")
     page.locator(PLOT, has_text="threshold: 2").wait_for()
     page.click(".hasim-what-if [data-value='5']")
-    page.locator(PLOT, has_text="httpd runs on node1").wait_for()
+    page.locator(PLOT, has_text="web runs on node1").wait_for()
     page.click(".hasim-what-if-adopt")
     lab_page.wait_for_resource("httpd", "node1", "3/5")
     page.click(".hasim-action-undo")
@@ -58,7 +58,7 @@ def test_keyboard_without_the_extension(lab_page: LabPage) -> None:
     page.wait_for_selector(f".hasim-page:focus {PLOT}")
     for key in ("Tab", "Tab", "Tab", "ArrowLeft", "ArrowLeft"):
         page.keyboard.press(key)
-    page.locator(PLOT, has_text="httpd is stopped").wait_for()
+    page.locator(PLOT, has_text="web is stopped").wait_for()
     assert page.get_attribute(f"{HANDLE}:focus", "aria-valuetext") == "1"
     assert page.eval_on_selector(".hasim-page", FITS)
     lab_page.save_screenshot("what-if-inline")

@@ -53,7 +53,7 @@ def test_looking_shows_the_command_and_changes_nothing(board: Board, tools: str)
     assert (panel.slider.value, panel.adopt.disabled) == ("3", True)
     panel.slider.value = "1"
     finish(panel)
-    assert "httpd runs on node2" in request(panel)["svg"]
+    assert "web runs on node2" in request(panel)["svg"]
     assert f"# {tools} " in panel.commands.value
     assert board.session.dumps() == saved
 

@@ -50,7 +50,7 @@ def test_threshold_of_one_turns_three_kills_into_stopped_website() -> None:
     saved = session.dumps()
     comparison = session.what_if(migration_threshold=1)
     assert comparison.summary()[["state", "outages"]].to_numpy().tolist() == [["running", 3], ["stopped", 2]]
-    assert comparison.outcomes[1].startswith("httpd is stopped")
+    assert comparison.outcomes[1].startswith("web is stopped")
     assert "migration threshold on node1" in comparison.explanation
     assert comparison.commands == ("crm configure rsc_defaults migration-threshold=1",)
     assert comparison.notes == ("“kill httpd” no. 3 was not possible: httpd is not running.",)
@@ -159,7 +159,7 @@ def test_cut_between_two_nodes_is_partition_of_three() -> None:
     assert "on two nodes" in with_quorum.outcomes[1]
     fenced = session.what_if(fencing=True)
     assert fenced.summary()["fenced"].tolist() == [(), ("node2",)]
-    assert "with fencing disabled" in fenced.explanation
+    assert "node2 is fenced: only fencing makes sure" in fenced.explanation
     fenced.alternative.heal()
     larger = fenced.alternative.what_if(node_count=3, no_quorum_policy="stop").alternative
     larger.power("node1", on=True)
@@ -364,7 +364,7 @@ def test_week_between_kills_lets_failures_expire() -> None:
     board.kill("httpd")
     board.view.run_menu_item("overflow", "wait:604800")
     board.kill("httpd")
-    assert "With the change, httpd restarts on node1" in board.session.what_if(failure_timeout=600).explanation
+    assert "with the change, httpd restarts on node1" in board.session.what_if(failure_timeout=600).explanation
     assert board.session.time > 604_800
     assert board.session.what_if(failure_timeout=600).summary()["nodes"].tolist() == [("node2",), ("node1",)]
 
