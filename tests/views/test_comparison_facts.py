@@ -191,6 +191,14 @@ def test_builder_starts_again_if_the_reaction_to_a_skipped_action_may_follow() -
     assert not builder.can_continue
 
 
+@pytest.mark.parametrize(
+    "settings", [{"migration_threshold": [1, 2]}, {"node_count": range(2, 4)}, {"fencing": (True,)}]
+)
+def test_several_values_are_refused(settings: dict[str, Any]) -> None:
+    with pytest.raises(ValueError, match=f"takes one value for {next(iter(settings))}"):
+        Session("tutorial").what_if(**settings)
+
+
 def test_group_has_the_nodes_of_the_member_that_runs_twice() -> None:
     cluster = Cluster(["n1", "n2"])
     cluster.add_resource("disk")

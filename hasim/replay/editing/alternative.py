@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations, count
 from typing import Any, Final, Generic, NamedTuple
 
@@ -197,6 +197,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         nodes = list(original.nodes)
         for change in changes:
             self._check_names(change)
+            self._check_single_value(change)
             if change.name == NODE_COUNT.name:
                 total = NODE_COUNT.convert(change.value, (), self._lang)
                 nodes = choose_nodes(original.nodes, total)
@@ -233,6 +234,11 @@ class AlternativeBuilder(Generic[ReplayT]):
             raise UnknownNameError(translate("what_if.use_command", self._lang, error=error)) from None
         if change.resource is not None:
             check_name("resource", change.resource, self.original.replay.timeline().resources, self._lang)
+
+    def _check_single_value(self, change: SettingChange) -> None:
+        """Raise SessionError if a change has several values, as `expected_downtime` would accept."""
+        if isinstance(change.value, Iterable) and not isinstance(change.value, str | bytes):
+            raise SessionError(translate("what_if.several_values", self._lang, name=change.name, value=change.value))
 
     def _convert(self, change: SettingChange, nodes: Sequence[str]) -> SettingChange:
         """Return a change with its value as a built-in type. Raises SessionError if the value is invalid."""
