@@ -36,9 +36,9 @@ from hasim.views.differences import (
 from hasim.views.labels import join_with_commas
 from hasim.views.timeline_series import choose_resource, list_with_clients
 
-_MAX_FACTS: Final = 3
-_MAX_LEAD_WORDS: Final = 32
-"""The length of the facts beyond which the third gives way to the reason."""
+_MAX_WORDS_BY_FACT_COUNT: Final = {3: 32, 2: MAX_SUMMARY_WORDS, 1: MAX_SUMMARY_WORDS}
+"""How long the facts and the endings may be. A third fact must leave room for the reason."""
+_COUNTED_FACTS: Final = ("unfenced_takeovers", "fencings", "skipped")
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
@@ -164,10 +164,12 @@ class ComparisonWriter:
         self._runs = runs
         self._lang = lang
         self._is_on_board = is_on_board
-        self._timelines = self._original_timeline, self._alternative_timeline = [run.replay.timeline() for run in runs]
+        self._timelines = [run.replay.timeline() for run in runs]
+        self._original_timeline, self._alternative_timeline = self._timelines
         self._outcomes = summarize_services(*runs)
         preferred = self._choose_preferred()
         self.resource = choose_service(self._outcomes, self._original_timeline, preferred)
+        self._members = self._original_timeline.list_members(self.resource)
         self.primitive = self._choose_primitive(preferred)
         self.before, self.after = self._outcomes[self.resource]
         self._facts = list_differences(self.before, self.after)
@@ -204,7 +206,7 @@ class ComparisonWriter:
             has_other_failures = old[name] != new[name]
             return ends_down, has_other_failures, name == preferred, name == last_changed
 
-        return max(self._original_timeline.list_members(self.resource), key=rank, default="")
+        return max(self._members, key=rank, default="")
 
     def _translate(self, key: str, **fields: object) -> str:
         return translate(f"what_if.{key}", self._lang, **fields)
@@ -261,10 +263,9 @@ class ComparisonWriter:
         builder = self._builder
         if not builder.commands and builder.original.nodes == builder.alternative.nodes:
             return self._translate("unchanged")
-        members = self._original_timeline.list_members(self.resource)
         # Look for the first decision that differs, for the main primitive or else for any member of its service.
         branches = find_divergence(self._runs, builder.actions, [self.primitive])
-        branches = branches or find_divergence(self._runs, builder.actions, members)
+        branches = branches or find_divergence(self._runs, builder.actions, self._members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
         lead = self.describe_facts(is_chance=not branches and self._is_chance())
@@ -283,7 +284,8 @@ class ComparisonWriter:
             versions = [list(quorum_advice), [quorum_advice[0]]]
         elif findings:
             versions = [[text] for text in self._list_wordings(max(findings, key=rank))]
-            versions += [[self._tell(finding, "")] for finding in findings if finding.is_decision]
+            for finding in filter(lambda each: each.is_decision, findings):  # If no reason fits, the event may.
+                versions += [[self._tell(finding, "")], [self._tell(finding._replace(step=None), "")]]
         else:
             versions = [[self._explain_same_decisions()]]
         return join_sentences([lead, *next(filter(fits, versions), [])], self._lang)
@@ -292,37 +294,45 @@ class ComparisonWriter:
 
     def describe_facts(self, *, is_chance: bool = False) -> str:
         """Give the first facts that differ, and name every other service that does not end up running."""
-        endings = self._describe_other_endings()
+        services_by_endings = self._group_by_endings()
+        # Services that end as this one does share its first clause.
+        alike = services_by_endings.pop((self.before.ending, self.after.ending), []) if "ending" in self._facts else []
+        endings = [self._describe_endings(names, *pair) for pair, names in services_by_endings.items()]
         if not self._facts:
             return join_sentences([self._describe_sameness(), *endings], self._lang)
-        for count in (_MAX_FACTS, _MAX_FACTS - 1):
-            clauses = self._contrast_facts(self._facts[:count])
+        for count, max_words in _MAX_WORDS_BY_FACT_COUNT.items():
+            clauses = self._contrast_facts(self._facts[:count], alike)
             key = "differs.chance" if is_chance and self._facts == ["down"] else f"differs.{len(clauses)}"
             fields = dict(zip(("first", "second", "third"), clauses, strict=False))
             text = join_sentences([self._translate(key, **fields), *endings], self._lang)
-            if count_words(text, self._lang) <= _MAX_LEAD_WORDS:
+            if count_words(text, self._lang) <= max_words:
                 break
         return text
 
-    def _contrast_facts(self, facts: Sequence[Fact]) -> list[str]:
-        """Return a clause for each fact with both of its values. The first risk to data is called one."""
+    def _contrast_facts(self, facts: Sequence[Fact], alike: Sequence[str]) -> list[str]:
+        """Return a clause for each fact with both of its values. The first risk to data is called one.
+
+        `alike` names all services that have the same two endings.
+        """
         risks = ["duplicated", "unfenced_takeovers"]
         if "duplicated" in (self.before.ending, self.after.ending):
             risks.append("ending")
         first_risk = next((fact for fact in facts if fact in risks), None)
         is_promotable = self.primitive in self._original_timeline.configuration.promotable
-        name = self._name_service(self.resource)
         clauses = []
-        follows_subject = False
+        subject_key = "fact.subject"
         for fact in facts:
             key = "duplicated.promoted" if fact == "duplicated" and is_promotable else fact
             risk = self._translate("fact.risk") if fact == first_risk else ""
             before = self._format_fact(fact, self.before, self.after, risk)
             after = self._format_fact(fact, self.after, self.before, risk)
-            subject = self._translate("fact.subject.again" if follows_subject else "fact.subject", resource=name)
-            fields = {"subject": subject, "risk": risk, "before": before, "after": after}
-            clauses.append(self._translate(f"fact.{key}", count=after, **fields))
-            follows_subject = fact in ("ending", "duplicated", "down")  # The counts have subjects of their own.
+            names = alike if fact == "ending" and alike else [self._name_service(self.resource)]
+            subject = self._translate(subject_key, resource=format_list(names, self._lang))
+            count = after if fact in _COUNTED_FACTS else len(names)
+            fields = {"subject": subject, "risk": risk, "before": before, "after": after, "count": count}
+            clauses.append(self._translate(f"fact.{key}", **fields))
+            # A pronoun is clear only after a clause about this service alone.
+            subject_key = "fact.subject" if fact in _COUNTED_FACTS or len(names) > 1 else "fact.subject.again"
         return clauses
 
     def _format_fact(self, fact: Fact, outcome: ServiceOutcome, other: ServiceOutcome, risk: str) -> str:
@@ -341,22 +351,22 @@ class ComparisonWriter:
                 return format_list(value, self._lang)
         return str(value)
 
-    def _describe_other_endings(self) -> list[str]:
-        """Return a sentence for the services that end in each way, unless they run or the facts have said it."""
-        services_by_endings = defaultdict(list)
+    def _group_by_endings(self) -> dict[tuple[str, str], list[str]]:
+        """Return the names of the services that do not end up running in both runs, by their two endings."""
+        names_by_endings = defaultdict(list)
         enabled = {name for timeline in self._timelines for name in timeline.services}
         for name, (before, after) in self._outcomes.items():
-            is_told = name == self.resource and "ending" in self._facts
-            if name in enabled and not is_told and not (before.is_healthy and after.is_healthy):
-                services_by_endings[before.ending, after.ending].append(self._name_service(name))
-        sentences = []
+            if name in enabled and not (before.is_healthy and after.is_healthy):
+                names_by_endings[before.ending, after.ending].append(self._name_service(name))
+        return names_by_endings
+
+    def _describe_endings(self, names: Sequence[str], old_ending: str, new_ending: str) -> str:
+        """Say how some services end in both runs."""
         risk = "" if "duplicated" in self._facts else self._translate("fact.risk")  # Once is enough.
-        for endings, names in services_by_endings.items():
-            before, after = (self._translate(f"ending.{ending}", risk=risk) for ending in endings)
-            key = "end.same" if before == after else "end.other"
-            resources = format_list(names, self._lang)
-            sentences.append(self._translate(key, count=len(names), resources=resources, before=before, after=after))
-        return sentences
+        before, after = (self._translate(f"ending.{ending}", risk=risk) for ending in (old_ending, new_ending))
+        key = "end.same" if before == after else "end.other"
+        resources = format_list(names, self._lang)
+        return self._translate(key, count=len(names), resources=resources, before=before, after=after)
 
     def _describe_sameness(self) -> str:
         """Say that the results are the same. The wording is narrower if anything that is no service differs."""
@@ -405,13 +415,12 @@ class ComparisonWriter:
             if obstacle.full:
                 findings.append(_Finding(side, event, obstacle))
 
-        members = self._original_timeline.list_members(self.resource)
         step = self._name_first_step(branches)
         decided = [reasons.explain_branch(branches[side], branches[1 - side], self.primitive, lang) for side in (0, 1)]
         for side in (1, 0):
             event, reason = decided[side]
             _, other_reason = decided[1 - side]
-            expiry = reasons.explain_expiry(branches[side], branches[1 - side], members, lang)
+            expiry = reasons.explain_expiry(branches[side], branches[1 - side], self._members, lang)
             if self._is_about_change(expiry):
                 reason = expiry
             is_shared = reason.full == other_reason.full

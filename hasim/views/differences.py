@@ -91,7 +91,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
     return ServiceOutcome(
         resource=name,
-        state="duplicated" if is_duplicated else _classify_end(session, name, final, has_failed=bool(counts)),
+        state="duplicated" if is_duplicated else _classify_end(session, name, final),
         nodes=final.nodes,
         promoted=final.promoted,
         fail_count=sum_fail_counts(counts.values()),
@@ -106,7 +106,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     )
 
 
-def _classify_end(session: Replay, name: str, final: PlacementSegment, *, has_failed: bool) -> str:
+def _classify_end(session: Replay, name: str, final: PlacementSegment) -> str:
     """Return the `ServiceOutcome.state` of a service that ends with the placement `final`, on no node too many."""
     timeline = session.replay.timeline()
     members = timeline.configuration.members.get(name)
@@ -114,7 +114,7 @@ def _classify_end(session: Replay, name: str, final: PlacementSegment, *, has_fa
         return "absent"
     if not final.nodes:
         return "stopped"
-    if has_failed and _is_blocked(session, members):
+    if _is_blocked(session, members):
         return "blocked"
     if members[-1] in timeline.configuration.promotable and not final.promoted:
         return "unpromoted"
@@ -161,8 +161,9 @@ def _has_skipped_fencing(outcome: Outcome, node: str) -> bool:
 def list_differences(before: ServiceOutcome, after: ServiceOutcome) -> list[Fact]:
     """Return the facts that differ between two outcomes of a service, in a fixed order."""
     duplicated_change = abs(after.duplicated - before.duplicated)
-    is_placed_in_both = before.ending == after.ending and bool(before.nodes and after.nodes)
-    is_promoted_elsewhere = before.promoted != after.promoted and bool(before.promoted and after.promoted)
+    # The nodes of a service that is down, or that ends in another way, are beside the point.
+    is_placed_in_both = before.ending == after.ending != "down"
+    is_promoted_elsewhere = before.promoted != after.promoted
     differs: dict[Fact, bool] = {
         "ending": before.ending != after.ending,
         "duplicated": duplicated_change > TOLERANCE_SECONDS or bool(before.duplicated) != bool(after.duplicated),

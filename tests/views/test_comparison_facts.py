@@ -149,14 +149,14 @@ def test_promoted_role_is_what_a_promotable_clone_has_twice() -> None:
     assert comparison.summary()["unfenced_takeovers"].tolist() == [1, 0]
 
 
-def test_other_services_are_named_with_both_endings() -> None:
+def test_services_that_end_alike_share_the_first_clause() -> None:
     cluster = Cluster(["n1", "n2", "n3"])
     for name in ("web", "db"):
         cluster.add_resource(name, preferred_node="n1")
     cluster.partition(["n1"])
     text = cluster.what_if(no_quorum_policy="ignore").explanation
-    for name in ("web", "db"):
-        assert f"{name} ends up on two nodes instead of running normally" in text.replace(RISK, "")
+    assert text.startswith(f"With the change, web and db end up on two nodes{RISK} instead of running normally, and ")
+    assert "no-quorum-policy" in text
 
 
 @pytest.mark.parametrize("is_typed", [False, True])
