@@ -52,7 +52,7 @@ def add_arguments(parser: CommandParser) -> None:
         "paths", metavar="PATH", nargs="+", help="a folder or zip archive with one file or subfolder per learner"
     )
     parser.add_argument("--roster", metavar="FILE", help="a list or CSV file of the learners, each of whom gets a row")
-    parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number")
+    parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number, not the exercises")
     parser.add_argument(
         "--seconds",
         type=make_number_type(int),

@@ -26,7 +26,8 @@ class LearnerGrades:
     """The grades and remarks for everything that a learner submitted.
 
     `has_unread_work` says that a file could not be read, or that no file held any saved work. `notices` repeats the
-    remarks on files that were not counted or may be someone else's, with all of their names.
+    remarks on files that were not counted or may be someone else's, with all of their names. `has_omitted_exam` says
+    that there is work on the exam, which was not to be graded.
     """
 
     name: str
@@ -36,6 +37,7 @@ class LearnerGrades:
     has_unread_work: bool = False
     progress: Mapping[str, Progress] = field(default_factory=dict)
     notices: tuple[str, ...] = ()
+    has_omitted_exam: bool = False
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
@@ -107,10 +109,13 @@ def _find_other_exam_tasks(learner: LearnerGrades) -> set[str]:
     return {grade.exercise for grade in worked if grade.is_other_exam} - graded
 
 
-def list_file_notices(learners: Iterable[LearnerGrades], skipped: Iterable[PurePath], lang: str) -> list[str]:
-    """Return a line for each file that belongs to no learner, followed by the learners' `notices`."""
+def list_file_notices(learners: Sequence[LearnerGrades], skipped: Iterable[PurePath], lang: str) -> list[str]:
+    """Return a line for each file that belongs to no learner, the learners' `notices`, and one for an omitted exam."""
     lines = [translate("grade.no-learner", lang, file=path) for path in skipped]
-    return lines + [f"{learner.name}: {notice}" for learner in learners for notice in learner.notices]
+    lines += [f"{learner.name}: {notice}" for learner in learners for notice in learner.notices]
+    if any(learner.has_omitted_exam for learner in learners):
+        lines.append(translate("grade.exam-omitted", lang))
+    return lines
 
 
 def list_warnings(learners: Iterable[LearnerGrades], lang: str) -> list[str]:
@@ -178,7 +183,10 @@ def select_grade(learner: LearnerGrades, task: str) -> SessionGrade | None:
         selected = min(answers, key=lambda grade: grade.done)
     elif attempts:
         # Of attempts with equal points, prefer a solved one, then one with actions, then one without Show me.
-        selected = max(attempts, key=lambda each: (each.points, each.done, bool(each.actions), not each.uses_solution))
+        # Of the rest, prefer the last, because a notebook lists its present sessions after the checked attempts.
+        selected = max(
+            reversed(attempts), key=lambda each: (each.points, each.done, bool(each.actions), not each.uses_solution)
+        )
     else:
         return None
     is_final = selected.done or selected.is_first_answer or not has_ungraded_work(learner, task)

@@ -11,8 +11,8 @@ from statistics import mode
 from typing import TYPE_CHECKING
 
 from hasim.course.activities.factory import get_max_points
-from hasim.course.activities.revisions import list_graded_ids, read_revisions
-from hasim.course.grading.exercise_file import load_exercise_file
+from hasim.course.activities.revisions import list_graded_ids
+from hasim.course.grading.exercise_file import find_newest_table, list_exam_ids, load_exercise_file
 from hasim.course.grading.feedback_pages import create_attempt_context
 from hasim.course.grading.gradebook import (
     LearnerGrades,
@@ -27,7 +27,7 @@ from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
-from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, list_gradable_ids
+from hasim.course.lessons.registry import PRACTICE_EXAM, list_gradable_ids
 from hasim.course.lessons.selections import build_exam
 from hasim.course.variants import select_variant
 from hasim.export.templating import render_template
@@ -58,11 +58,10 @@ class ClassReport:
             # By default, report the built-in activities that anyone has attempted, and all of the instructor's.
             attempted = {grade.exercise for learner in learners for grade in learner.grades}
             names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own_lesson)
+            exam_ids = list_exam_ids(own_lesson)
+            names = [name for name in names if name not in exam_ids]
         self.tasks = list(dict.fromkeys(names))
-        self._tables = {}
-        for task in self.tasks:
-            revisions = read_revisions(own_lesson, task) or find_revisions(task)
-            self._tables[task] = list(revisions.values())[-1]  # The newest one.
+        self._tables = {task: find_newest_table(own_lesson, task) for task in self.tasks}
         self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
         self._learners = learners
         self._lang = options.lang
@@ -242,7 +241,7 @@ class ClassReport:
 
 
 def list_exam_tasks(exam: int | None, own: Iterable[str]) -> list[str]:
-    """Return the ids that are graded for an exam number, or [] to grade everything."""
+    """Return the ids that are graded for an exam number, or [] to grade everything but the exam."""
     if exam is None:
         return []
     return [*(task.name for task in build_exam(exam or PRACTICE_EXAM)), *own]
@@ -260,7 +259,7 @@ def grade_submissions(
     exercises : str or pathlib.Path, optional
         Your own built lesson, as its ``.md`` or ``.lesson.json`` file.
     exam : int, optional
-        Grade the exam with this number instead of the built-in exercises.
+        Grade the exam with this number instead of the built-in exercises. By default, the exam is left out.
     lang : {"en", "ja"}, default "en"
         The language of goals, remarks, and the page.
 
@@ -278,8 +277,8 @@ def grade_submissions(
     Warns
     -----
     UserWarning
-        For each learner whose points are incomplete because work could not be graded, and for files that were not
-        counted or may belong to different learners.
+        For each learner whose points are incomplete because work could not be graded, for files that were not
+        counted or may belong to different learners, and if work on the exam was left out.
 
     Examples
     --------

@@ -29,7 +29,7 @@ from hasim.course.grading.autograde import (
     shorten,
 )
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
-from hasim.course.grading.exercise_file import list_lessons_beside
+from hasim.course.grading.exercise_file import list_exam_ids, list_lessons_beside, load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.learner.spaced_repetition import LOG_FILE
@@ -140,13 +140,38 @@ def grade_class(
     tasks: Collection[str],
     progress: Callable[[int, int], None],
 ) -> list[LearnerGrades]:
-    """Grade the given exercises (all if `tasks` is empty), calling ``progress(done, total)`` after each learner."""
+    """Grade the `tasks` of an exam or, if there are none, everything but the exam.
+
+    ``progress(done, total)`` is called after each learner.
+    """
     own_lessons = list_lessons_beside(options.exercise_file)
-    results = SessionGrader(options).grade_all(submissions, tasks, progress)
-    return [
-        _collect_grades(submission, graded, tasks, own_lessons, options.lang)
-        for submission, graded in zip(submissions, results, strict=True)
-    ]
+    if tasks:
+        assigned = [_remove_homework(submission, tasks) for submission in submissions]
+    else:
+        exam_ids = list_exam_ids(load_exercise_file(options.exercise_file) if options.exercise_file else {})
+        assigned = [_remove_exam(submission, exam_ids) for submission in submissions]
+    results = SessionGrader(options).grade_all(assigned, tasks, progress)
+    learners = []
+    for whole, submission, graded in zip(submissions, assigned, results, strict=True):
+        learner = _collect_grades(submission, graded, tasks, own_lessons, options.lang)
+        has_omitted_exam = not tasks and submission.sessions != whole.sessions
+        learners.append(replace(learner, has_omitted_exam=has_omitted_exam))
+    return learners
+
+
+def _remove_exam(submission: LearnerSubmission, exam_ids: Collection[str]) -> LearnerSubmission:
+    """Return a submission without its work on the exam, under any number."""
+    sessions = [session for session in submission.sessions if read_exercise_name(session.text) not in exam_ids]
+    return replace(submission, sessions=sessions)
+
+
+def _remove_homework(submission: LearnerSubmission, tasks: Collection[str]) -> LearnerSubmission:
+    """Return a submission without its lessons. One that lacks the exam keeps them, because it may be the wrong file."""
+    if not any(read_exercise_name(session.text) in tasks for session in submission.sessions):
+        return replace(submission, done_keys=set())
+    sessions = [session for session in submission.sessions if _should_grade(read_exercise_name(session.text), tasks)]
+    unused = [name for name in submission.unused if get_file_kind(name) != NOTEBOOK_SUFFIX]
+    return replace(submission, sessions=sessions, unused=unused, done_keys=set())
 
 
 def _collect_grades(

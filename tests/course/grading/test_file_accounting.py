@@ -47,12 +47,11 @@ def test_exactly_the_uncounted_files_are_listed(path: str, capsys: pytest.Captur
     uncounted = {
         "bo.html": "",
         ".cy.ipynb": EXAM,
-        "ann/lesson.ipynb": LESSON,
         "ann/playground.hasim.jsonl": '{"hasim": 1}',
         "ann/essay.pdf": "",
         **{f"ann/blank-{number}.ipynb": BLANK for number in range(30)},
     }
-    quiet = {"ann/exam.ipynb": EXAM, "di.ipynb": EXAM, ".DS_Store": "", "ann/.DS_Store": ""}
+    quiet = {"ann/exam.ipynb": EXAM, "ann/lesson.ipynb": LESSON, "di.ipynb": EXAM, ".DS_Store": "", "ann/.DS_Store": ""}
     write_class(uncounted | quiet)
     assert main(["grade", path, "--exam", "7", "--lang", "en"]) == 0
     errors = capsys.readouterr().err
@@ -66,7 +65,7 @@ def test_exactly_the_uncounted_files_are_listed(path: str, capsys: pytest.Captur
         {"lesson_1_20231236_lee.ipynb": LESSON, "lesson_1_20231237_kim.ipynb": EXAM},
         {"week.ipynb.lee.ipynb": LESSON, "week.ipynb.kim.ipynb": EXAM},
         {"Ann Lee.ipynb": LESSON, "annlee.ipynb": EXAM},
-        {"group/lee.ipynb": EXAM, "group/kim.ipynb": EXAM},
+        {"group/lee.ipynb": LESSON, "group/kim.ipynb": LESSON},
     ],
 )
 def test_merged_files_are_named(path: str, files: dict[str, str], capsys: pytest.CaptureFixture[str]) -> None:
@@ -80,12 +79,44 @@ def test_merged_files_are_named(path: str, files: dict[str, str], capsys: pytest
 
 
 def test_expected_files_cause_no_notice(capsys: pytest.CaptureFixture[str]) -> None:
-    moodle = {"Bo_1_assignsubmission_file_a.ipynb": EXAM, "Bo_1_assignsubmission_file_b.ipynb": LESSON}
+    other = dump_notebook("scores/home")
+    moodle = {"Bo_1_assignsubmission_file_a.ipynb": other, "Bo_1_assignsubmission_file_b.ipynb": LESSON}
     write_class({**moodle, "roster.csv": "Bo", "grades.csv": "", "grades.html": ""})
     assert main(["grade", "class", "--roster", "class/roster.csv", "-o", "class/grades.csv"]) == 0
     write_class({"ann/hasim-lessons/a.ipynb": LESSON, "ann/hasim-lessons/b.ipynb": BLANK})
     assert main(["grade", "class/*/hasim-lessons"]) == 0
     assert "hasim: " not in capsys.readouterr().err
+
+
+def grade_files(files: dict[str, str], capsys: pytest.CaptureFixture[str], *options: str) -> tuple[int, str, list[str]]:
+    """Return the exit status, the gradebook, and the notices for a class."""
+    shutil.rmtree("class", ignore_errors=True)
+    Path("class/cy").mkdir(parents=True)
+    write_class(files)
+    status = main(["grade", "class", "--lang", "en", *options])
+    output = capsys.readouterr()
+    return status, output.out, [line for line in output.err.splitlines() if line.startswith("hasim: ")]
+
+
+def test_exam_changes_nothing_in_the_gradebook_of_the_homework(capsys: pytest.CaptureFixture[str]) -> None:
+    homework = {"ann/a.ipynb": LESSON, "bo/a.ipynb": LESSON}
+    exams = {"ann/exam.ipynb": EXAM, "ann/exam-2.ipynb": EXAM, "cy/exam.ipynb": EXAM}
+    status, gradebook, notices = grade_files(homework, capsys)
+    assert (status, notices) == (0, [])
+    notice = "hasim: work on the exam was left out; to grade it, use --exam NUMBER"
+    assert grade_files(homework | exams, capsys) == (status, gradebook, [notice])
+
+
+def test_homework_changes_nothing_in_the_gradebook_of_the_exam(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # A row without points would list the progress in the lessons.
+    monkeypatch.setattr(runner, "_grade_in_subprocess", lambda data, options: SessionGrade("", "exam/build"))
+    record = NotebookRecord(answers={"done:01-failover:kill-2": True})
+    steps = json.dumps({"cells": [], "metadata": {METADATA_KEY: record.to_json()}})
+    homework = {"ann/a.ipynb": LESSON, "ann/a-2.ipynb": LESSON, "ann/b.ipynb": steps, "ann/c.ipynb": BLANK}
+    alone = grade_files({"ann/exam.ipynb": EXAM}, capsys, "--exam", "7")
+    assert grade_files({"ann/exam.ipynb": EXAM} | homework, capsys, "--exam", "7") == alone
 
 
 def test_lesson_submitted_instead_of_exam_is_not_zero(capsys: pytest.CaptureFixture[str]) -> None:
