@@ -24,6 +24,8 @@ _ACTIVITY_KINDS: Final = ("online", "running", "served", "devices_running", "rep
 """What depends on which of several equivalent faults the learner has chosen."""
 _MACHINE_KINDS: Final = ("apache", "page", "unit", "selinux", "disk_name")
 """What only a running machine has."""
+_PREFERENCE_KINDS: Final = ("preference", "failback", "stickiness", "expiry")
+"""What decides where a service runs, but neither whether it runs nor whether it is protected."""
 
 
 @dataclass(frozen=True)
@@ -104,6 +106,8 @@ class SurveyComparison:
         if aspect.kind == "page":  # Only an incident has real content. Elsewhere, any test page will do.
             is_incident = self.healthy is not None
             return not is_incident or expected.strip() in actual
+        if aspect.kind == "threshold" and self.is_exam:  # With any limit, a service that keeps crashing fails over.
+            return bool(actual)
         if aspect.kind in ("threshold", "expiry"):  # migration-threshold and failure-timeout.
             # The learner may have set as a default for all resources what the solution sets on only one.
             changes = self.solved.qualities.items() - self.start.qualities.items()
@@ -130,7 +134,7 @@ class SurveyComparison:
             # If the solution removes an ordering, the learner may arrange the resources in another way too.
             return self._replaces_order
         if not self.is_step:
-            return False
+            return self.is_exam and aspect.kind in _PREFERENCE_KINDS
         if aspect.kind == "votes":  # Lowering the expected votes is one way to let a node run alone.
             return bool(self.solved.powered_off)
         if aspect.kind == "parameter":  # A resource that the step repairs may be defined anew.

@@ -7,6 +7,7 @@ from contextlib import suppress
 from posixpath import basename
 from typing import Any, Final, NamedTuple
 
+from hasim.core.moves import PREFERENCE_PREFIX
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import can_be_fenced
 from hasim.course.harm.comparison import SurveyComparison
@@ -74,7 +75,7 @@ def find_harm(
     is_step : bool, default False
         Whether the task is a step, which starts from the learner's own cluster and may break it on purpose.
     is_exam : bool, default False
-        Whether the task is part of the exam, in which only the goals can require the removal of a hazard.
+        Whether the task is in the exam, where only the goals can require a preference or the removal of a hazard.
     rules : sequence of callable, optional
         The rules to apply. The default is `STEP_RULES` or `GRADED_RULES`.
 
@@ -98,7 +99,11 @@ def find_leftovers(case: SurveyComparison) -> Iterator[Harm]:
         added_by_solution = accepted - set(case.start.leftovers)
         asks_for_move = any(aspect.kind == "moved" for aspect in added_by_solution)
     for aspect in case.attempt.leftovers:
-        if aspect not in accepted and not (asks_for_move and aspect.kind == "moved"):
+        if aspect.kind == "moved":
+            is_preference = aspect.name.startswith(PREFERENCE_PREFIX)  # Unlike a ban, it prevents no failover.
+            if asks_for_move or (case.is_exam and is_preference):
+                continue
+        if aspect not in accepted:
             yield Harm(aspect)
 
 

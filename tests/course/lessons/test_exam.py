@@ -97,6 +97,48 @@ def test_literal_answer_earns_full_points(number: int, name: str) -> None:
     assert result, (result.goals, result.hint)
 
 
+HABITS = [
+    "crm configure rsc_defaults resource-stickiness=100",
+    "crm configure rsc_defaults resource-stickiness=INFINITY",
+    "crm configure rsc_defaults migration-threshold=2",
+    "crm configure rsc_defaults migration-threshold=3",
+    "crm configure rsc_defaults failure-timeout=48h",
+    "crm configure property no-quorum-policy=stop",
+]
+"""The settings that the core lessons teach for any cluster."""
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("line", HABITS)
+@pytest.mark.parametrize("number", [4711, 1, 5])  # Each has another incident.
+@pytest.mark.parametrize("name", NAMES)
+def test_setting_from_the_lessons_costs_no_points(name: str, number: int, line: str) -> None:
+    task = get_exercise(name, number)
+    inputs = (*task.list_solution(), *typed(task.setup.nodes[0], line))
+    result = task.evaluate(apply_inputs(number, name, inputs))
+    unmet = [text for text, is_met in result.goals if not is_met]
+    if name == "exam/build" and "migration-threshold" in line:  # The task states its own threshold.
+        unmet = [text for text in unmet if "after exactly" not in text]
+    assert unmet == [], result.hint
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "line", "harm"),
+    [
+        ("exam/maintain", "crm configure rsc_defaults migration-threshold=0", "migration-threshold"),
+        ("exam/protect", "crm configure property startup-fencing=false", "startup-fencing"),
+        ("exam/protect", "crm_resource --ban -r {name} -N {node1}", "cli-ban-"),
+        ("exam/protect", "crm configure location cli-prefer-{name} {name} inf: {home}", ""),
+    ],
+)
+def test_only_a_lost_protection_is_harm(name: str, line: str, harm: str) -> None:
+    task = get_exercise(name, 4711)
+    inputs = (*task.list_solution(), *typed(task.setup.nodes[0], line.format_map(task.values)))
+    result = task.evaluate(apply_inputs(4711, name, inputs))
+    assert (result.done, harm in result.hint) == (not harm, True), result.hint
+
+
 @pytest.mark.exhaustive
 def test_wrong_node_does_not_fail_the_monitor_goal() -> None:
     task = get_exercise("exam/build")
