@@ -87,7 +87,7 @@ def _summarize_submission(
 ) -> LearnerProgress:
     """Build a learner's row from the sessions and their grades."""
     now = time.time()
-    sessions = submission.sessions
+    sessions = submission.sessions[::-1]  # A notebook's present sessions then precede its checked attempts.
     # Only autosave files show which of a notebook's sessions was used last.
     newest = max(sessions, key=lambda item: (item.name.endswith(SESSION_SUFFIX), item.modified), default=None)
     files = [

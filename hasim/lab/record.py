@@ -247,6 +247,22 @@ class RecordKeeper:
         """Freeze a session file as the attempt that counts, unless the exercise already has one."""
         self._keep(key, NotebookRecord(attempts={key: text}))
 
+    def list_attempts(self, prefix: str) -> list[str]:
+        """List the keys of the frozen attempts that start with a prefix."""
+        self._load(prefix)
+        return list(self._record.select(prefix).attempts)
+
+    def discard_attempt(self, key: str) -> None:
+        """Remove a frozen attempt, after a better one has been stored under another key."""
+        if self._record.attempts.pop(key, None) is None:
+            return
+        self._publish(key)
+        if not self.is_connected and (folder := _open_folder()):
+            stored = folder.read_shared()
+            stored.attempts.pop(key, None)
+            with suppress(OSError):  # An attempt that returns from this file only takes up space.
+                folder.write(folder.shared_path, _dump(stored))
+
     def get_session(self, key: str, file_text: str = "") -> str:
         """Return the session file of a Board, or "". A large one is `file_text`, if that is what was last saved."""
         self._is_in_use = True

@@ -213,6 +213,7 @@ class Task:
     misconceptions: tuple[Misconception, ...] = ()
     incident: Incident | None = None
     _surveys: dict[str, Survey] = field(default_factory=dict, init=False, compare=False)
+    _initial_marks: list[bool] = field(default_factory=list, init=False, compare=False)
 
     def __repr__(self) -> str:
         return f"<Task {self.name!r}>"
@@ -333,6 +334,43 @@ class Task:
             if mistake.is_present(session, self.goals, lang):
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
         return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
+
+    def compute_partial_percentage(self, session: Session, result: ExerciseResult) -> int:
+        """Return the share of the points that an unsolved attempt earns.
+
+        Parameters
+        ----------
+        session : Session
+            The attempt. Its history begins with the task. It is not modified.
+        result : ExerciseResult
+            The result for `session`.
+
+        Returns
+        -------
+        int
+            The percentage of the initially unmet goals that are now met, from 0 to 99. If they all are, one of them
+            counts half.
+
+        Examples
+        --------
+        >>> from hasim.course import load_task
+        >>> attempt = load_task("failover/bring-back")
+        >>> attempt.session.cleanup("httpd")
+        >>> attempt.exercise.compute_partial_percentage(attempt.session, attempt.check())
+        50
+        """
+        if not self._initial_marks:
+            start = fork_at_start(session)
+            self._initial_marks.extend([_meets_all([goal], start) for goal in self.goals])
+        pairs = zip(self._initial_marks, result.goals, strict=False)
+        outcomes = [is_met for was_met, (_, is_met) in pairs if not was_met]
+        if not outcomes:
+            return 0
+        # Count in percent of a goal, so that all the arithmetic is in integers.
+        earned = 100 * outcomes.count(True)
+        if all(outcomes):  # Something else is broken, so one goal counts half.
+            earned -= 50
+        return earned // len(outcomes)
 
     def add_hints(self, result: ExerciseResult, session: Session, lang: str) -> ExerciseResult:
         """Adapt the hints in the result of `evaluate` to the learner's attempt. This never changes a grade.
@@ -482,8 +520,13 @@ def list_observations(task: Task, session: Session, result: ExerciseResult, lang
             text = "".join(sentences[:count]).strip()
         is_repeated = any(text in earlier for earlier in observations)
         observations.append("" if is_repeated else text)
+    return observations + list_harm_observations(task, result)[len(observations) :]
+
+
+def list_harm_observations(task: Task, result: ExerciseResult) -> list[str]:
+    """Return "" for each of the task's own goals, followed by what was harmed, if anything."""
     harm_count = len(result.goals) - len(task.goals)  # Harm adds a goal to the result, which its hint describes.
-    return observations + [result.hint] * harm_count
+    return [""] * len(task.goals) + [result.hint] * harm_count
 
 
 def _meets_all(goals: Sequence[Goal], session: Session) -> bool:

@@ -15,7 +15,6 @@ from hasim.course.activities.revisions import read_revisions
 from hasim.course.activities.task import Task
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult
-from hasim.course.goals.queries import fork_at_start
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
@@ -449,18 +448,7 @@ def _list_advice(exercise: Activity, session: Session, result: ExerciseResult, l
 
 def _compute_partial_points(task: Task, session: Session, result: ExerciseResult, max_points: int) -> float:
     """Return the points for an unsolved task, as described in `SessionGrade`. A whole number is an int."""
-    start = fork_at_start(session)
-    pairs = zip(task.evaluate(start).goals, result.goals, strict=False)
-    # Only the goals that were unmet at the start earn points.
-    outcomes = [is_met for (_, was_met), (_, is_met) in pairs if not was_met]
-    if not outcomes:
-        return 0
-    # Count in percent of a goal, so that all the arithmetic is in integers.
-    earned = 100 * outcomes.count(True)
-    if all(outcomes):  # Something else is broken, so one goal counts half.
-        earned -= 50
-    percentage = earned // len(outcomes)
-    hundredths = max_points * percentage
+    hundredths = max_points * task.compute_partial_percentage(session, result)
     has_fraction = hundredths % 100
     return hundredths / 100 if has_fraction else hundredths // 100
 

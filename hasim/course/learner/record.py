@@ -45,7 +45,7 @@ class NotebookRecord:
     sessions : dict of str to str
         The latest session file of each Board.
     attempts : dict of str to str
-        The session files that passed Check or that hold the first answer to a quiz.
+        The session files of the best checked attempt at each task, and of the first answer to each quiz.
     answers : dict of str to object
         The first answer to each question that is not graded, such as a prediction, as JSON data.
     large_sessions : dict of str to str

@@ -19,7 +19,7 @@ PROJECT: Final = get_lesson(10)
 def export_own_project(record: NotebookRecord, tools: str, lang: str) -> ClusterScript | None:
     """Export the cluster in the record of the project's notebook, or return None if it has none.
 
-    If the latest state cannot be exported, for example because the cluster is stopped, the passed attempt is used.
+    If the latest state cannot be exported, for example because the cluster is stopped, the best attempt is used.
     """
     for session in _iter_sessions(record, tools):
         with suppress(NothingToExportError):

@@ -25,8 +25,8 @@ def exercise(
     """Show an exercise with its own cluster.
 
     Later ``%%on`` and ``%%write`` cells act on this cluster. Running the cell again restores the cluster, the
-    answer, and the result from the autosave. Each attempt that passes, and the first answer to a quiz, is
-    saved in the notebook for ``hasim grade``. Nothing that the learner does later changes it.
+    answer, and the result from the autosave. The best checked attempt at a task, or the first answer to a quiz, is
+    saved in the notebook for ``hasim grade``. Nothing that the learner does later lowers its points.
 
     Parameters
     ----------

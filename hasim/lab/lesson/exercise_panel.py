@@ -15,7 +15,7 @@ from typing import Any, TypeVar
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
 from hasim.course.activities.factory import Activity, build_activity
-from hasim.course.activities.task import Task, list_observations
+from hasim.course.activities.task import Task, list_harm_observations, list_observations
 from hasim.course.exercise import Inputs
 from hasim.course.learner.spaced_repetition import LOG_FILE, PracticeAttempt, record_attempt
 from hasim.course.lessons.notebooks import detect_command_language
@@ -107,6 +107,39 @@ def _find_passed_attempt(task: Task) -> str:
     return ""
 
 
+def _has_frozen_attempt(activity: Activity) -> bool:
+    return bool(RECORD.list_attempts(identify_attempt(activity)))
+
+
+def _keep_best_attempt(task: Task, session: Session, result: ExerciseResult) -> None:
+    """Freeze a checked attempt if it earns more than the one in the record, and discard that one.
+
+    The key of an unsolved attempt ends with its percentage. An entry thus never changes, and merging the copies of a
+    record cannot replace a better attempt with a worse one.
+    """
+    key = identify_attempt(task)
+    partial_prefix = f"{key}/partial-"
+    has_passed = bool(RECORD.get_attempt(key))
+    partial_keys = RECORD.list_attempts(partial_prefix)
+    text = session.dumps()
+    if not result:
+        if has_passed or not session.history:
+            return
+        key = f"{partial_prefix}{task.compute_partial_percentage(session, result):02d}"
+        if any(other >= key for other in partial_keys):
+            return
+    elif has_passed:
+        # A second pass can earn more only if the goals have changed, or if Check cannot test for harm.
+        is_same_test = task.has_solution and _read_frozen_header(task).get(REVISION_KEY) == task.setup.revision
+        if is_same_test or text == RECORD.get_attempt(key):
+            return
+        key += f"/{hash_text(text)}"
+    with RECORD.batch():
+        RECORD.keep_attempt(key, text)
+        for other in partial_keys:
+            RECORD.discard_attempt(other)
+
+
 def get_first_answer(quiz: Activity) -> str:
     """Return the answer to a quiz that counts, or "" if there is none yet."""
     return str(_read_frozen_header(quiz).get(FIRST_ANSWER_KEY, ""))
@@ -166,6 +199,8 @@ class ExercisePanel:
         self._set_result(result)
         if self.result:
             self._progress.mark_done()
+        elif result is not None and isinstance(exercise, Task) and not _has_frozen_attempt(self.exercise):
+            self._freeze_attempt(result)  # Earlier versions kept only the attempts that passed.
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
         if self._needs_auto_check and self.session.history:
@@ -322,6 +357,8 @@ class ExercisePanel:
         self._observations = self._list_observations(result) if self._has_full_feedback else []
         if result:
             self._record_result(result)
+        elif self._is_auto_checked:
+            self._freeze_attempt(result)
         return result
 
     def _record_result(self, result: ExerciseResult) -> None:
@@ -435,18 +472,14 @@ class ExercisePanel:
             self.board.controller.switch_branch(branches.names[0])
 
     def _freeze_attempt(self, result: ExerciseResult) -> None:
-        """Keep a passed task or the first answer to a quiz in the notebook's record."""
+        """Keep the best attempt at a task or the first answer to a quiz in the notebook's record."""
         if not self.is_graded or result.done is None:
             return
         if isinstance(self.exercise, Question):
             keep_first_answer(self.exercise, self.session.replay.header, self.answer)
             self._copy_first_answer()
-        elif result.done:
-            key, text = identify_attempt(self.exercise), self.session.dumps()
-            # Later passes are kept too, because the instructor may have corrected a goal.
-            if RECORD.get_attempt(key) not in ("", text):
-                key += f"/{hash_text(text)}"
-            RECORD.keep_attempt(key, text)
+        else:
+            _keep_best_attempt(self.exercise, self.session, result)
 
     def _copy_first_answer(self) -> None:
         """Store the first answer in the session, so that it also counts if only the session file is submitted."""
@@ -559,7 +592,10 @@ class ExercisePanel:
         if self.result is not None and shows_goals and (keeps_marks or not self._is_outdated):
             # Without a Check button, the learner has not claimed to be done, so an unmet goal is neutral.
             goals = mark_goals(self.result, has_failed=not self._is_auto_checked)
-            checklist = render_checklist(goals, self._observations, self.lang)
+            observations = self._observations
+            if not self._has_full_feedback and isinstance(self.exercise, Task):
+                observations = list_harm_observations(self.exercise, self.result)  # The task does not state this goal.
+            checklist = render_checklist(goals, observations, self.lang)
             return checklist + render_warnings(self.result.warnings, self.lang)
         if self._has_full_feedback and isinstance(self.exercise, Task):
             unchecked = [(goal.text.render(self.lang), None) for goal in self.exercise.goals]

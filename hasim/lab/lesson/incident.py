@@ -40,7 +40,7 @@ def incident(name: str, *, seed: int | None = None, hints: bool = True, lang: st
     """Show the ticket of an incident, and terminals on its cluster.
 
     The Board's diagram and explanations appear when the learner asks for the cause or passes Check. Running the cell
-    again resumes the attempt. As with `exercise`, each attempt that passes is saved for ``hasim grade``.
+    again resumes the attempt. As with `exercise`, the best checked attempt is saved for ``hasim grade``.
 
     Parameters
     ----------

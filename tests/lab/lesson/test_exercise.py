@@ -1,5 +1,6 @@
 """Tests that the exercise panel shows goals and hints without revealing the solution."""
 
+import random
 import re
 from dataclasses import replace
 from pathlib import Path
@@ -257,6 +258,69 @@ def test_passed_attempt_survives_undo_start_over_and_new_kernel(folder: Path) ->
     RECORD.reset()
     assert passed in cell(name).card.html
     assert grade_session("", RECORD.get_attempt(identify_attempt(panel.exercise))).points == 100
+
+
+def grade_kept_attempts(name: str, exam: int = 1) -> list[float]:
+    return [grade_session("", RECORD.get_attempt(key), exam=exam).points for key in RECORD.list_attempts(name)]
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("hints", [True, False])  # With hints, this task is checked after every change.
+def test_only_the_best_checked_attempt_is_kept(folder: Path, hints: bool, seed: int) -> None:
+    name, rng = "failover/bring-back", random.Random(seed)
+    lines = ["crm resource cleanup httpd", "crm node standby node2", "crm node online node2", "crm resource stop web"]
+    panel, best = exercise(name, lang="en", hints=hints), 0.0
+    for action in rng.choices([*lines, "undo", "restart", "new kernel"], weights=[4, 3, 3, 1, 1, 1, 1], k=10):
+        if action == "new kernel":
+            RECORD.reset()
+            autosave._boards_per_cell.clear()
+            panel = exercise(name, lang="en", hints=hints)
+        elif action == "restart":
+            panel.restart()
+        elif action == "undo":
+            panel.board.controller.seek(max(len(panel.session.history) - 2, 0))
+        else:
+            for entry in typed("node1", action):
+                panel.session.apply(entry)
+            panel.board.controller.refresh()
+        if not hints:
+            panel.check()
+        best = max(best, grade_session("", panel.session.dumps()).points)
+        assert grade_kept_attempts(name) in ([[best]] if best else [[0], []]), action
+
+
+def open_harmed_exam_task() -> ExercisePanel:
+    autosave._boards_per_cell.clear()
+    panel = exercise("exam/protect", lang="en", exam=4711, hints=False)
+    if not panel.session.history:
+        harm = typed(panel.session.nodes[0], "crm configure property startup-fencing=false")
+        for entry in (*get_exercise("exam/protect", 4711).list_solution(), *harm):
+            panel.session.apply(entry)
+        panel.check()
+    return panel
+
+
+def test_exam_card_names_the_harm_and_keeps_the_points_after_start_over(folder: Path) -> None:
+    assert "startup-fencing" in open_harmed_exam_task().card.html
+    RECORD.reset()
+    panel = open_harmed_exam_task()
+    assert "startup-fencing" in panel.card.html
+    panel.restart()
+    panel.session.run(panel.session.nodes[0], "crm_mon -1")
+    panel.check()
+    assert translate("exercise.passed", "en") not in panel.card.html
+    assert grade_kept_attempts("exam/protect", 4711) == [83]
+
+
+@pytest.mark.exhaustive
+def test_result_that_an_earlier_version_has_checked_is_kept_on_opening(folder: Path) -> None:
+    open_harmed_exam_task()
+    RECORD.discard_attempt(*RECORD.list_attempts("exam/protect"))
+    RECORD.reset()
+    assert grade_kept_attempts("exam/protect", 4711) == []
+    open_harmed_exam_task().restart()
+    assert grade_kept_attempts("exam/protect", 4711) == [83]
 
 
 def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
