@@ -33,7 +33,7 @@ from hasim.course.grading.exercise_file import list_exam_ids, list_lessons_besid
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.learner.spaced_repetition import LOG_FILE
-from hasim.course.lessons.compiled import Lesson
+from hasim.course.lessons.compiled import Lesson, load_builtin
 from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
 
@@ -170,7 +170,9 @@ def _remove_homework(submission: LearnerSubmission, tasks: Collection[str]) -> L
     if not any(read_exercise_name(session.text) in tasks for session in submission.sessions):
         return replace(submission, done_keys=set())
     sessions = [session for session in submission.sessions if _should_grade(read_exercise_name(session.text), tasks)]
-    unused = [name for name in submission.unused if get_file_kind(name) != NOTEBOOK_SUFFIX]
+    # A download also has the lesson that was open, even without work.
+    lessons = submission.used_notebooks | {name + NOTEBOOK_SUFFIX for name in load_builtin()}
+    unused = [name for name in submission.unused if name not in lessons]
     return replace(submission, sessions=sessions, unused=unused, done_keys=set())
 
 

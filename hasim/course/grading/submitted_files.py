@@ -78,6 +78,7 @@ class LearnerSubmission:
     `lms_id` is the learner's number in a learning management system. `files` are the real files that were read, and
     `unused` names the submitted files that hold no exercises. `sources` has the names of the files and folders that
     were assigned to the learner. `is_workspace` is true for a learner's own lesson folder, which has unopened lessons.
+    `used_notebooks` names the notebooks that hold any work, graded or not.
     """
 
     learner: str
@@ -91,6 +92,7 @@ class LearnerSubmission:
     done_keys: set[str] = field(default_factory=set)
     sources: set[str] = field(default_factory=set, compare=False)
     is_workspace: bool = False
+    used_notebooks: set[str] = field(default_factory=set, compare=False)
 
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""
@@ -100,6 +102,7 @@ class LearnerSubmission:
         self.unused += other.unused
         self.done_keys |= other.done_keys
         self.sources |= other.sources
+        self.used_notebooks |= other.used_notebooks
         self.is_workspace |= other.is_workspace
         self.predictions = other.predictions | self.predictions
 
@@ -167,6 +170,8 @@ class SubmissionReader:
             work = file.work
             self._add_sessions(file.path, [*work.attempts.values(), *work.sessions.values()], file.modified)
             self._add_predictions(work)
+            if file.kind == NOTEBOOK_SUFFIX and not work.is_empty:
+                self.submission.used_notebooks.add(file.path.name)
             # These keys mark the lesson cards that the learner has finished.
             done_keys = list(work.select(DONE_PREFIX).answers)
             self.submission.done_keys.update(done_keys[:MAX_FILES])

@@ -114,7 +114,7 @@ def test_homework_changes_nothing_in_the_gradebook_of_the_exam(
     monkeypatch.setattr(runner, "_grade_in_subprocess", lambda data, options: SessionGrade("", "exam/build"))
     record = NotebookRecord(answers={"done:01-failover:kill-2": True})
     steps = json.dumps({"cells": [], "metadata": {METADATA_KEY: record.to_json()}})
-    homework = {"ann/a.ipynb": LESSON, "ann/a-2.ipynb": LESSON, "ann/b.ipynb": steps, "ann/c.ipynb": BLANK}
+    homework = {"ann/a.ipynb": LESSON, "ann/a-2.ipynb": LESSON, "ann/b.ipynb": steps, "ann/07-quorum.ipynb": BLANK}
     alone = grade_files({"ann/exam.ipynb": EXAM}, capsys, "--exam", "7")
     assert grade_files({"ann/exam.ipynb": EXAM} | homework, capsys, "--exam", "7") == alone
 

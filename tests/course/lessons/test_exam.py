@@ -110,8 +110,9 @@ HABITS = [
 
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("line", HABITS)
-@pytest.mark.parametrize("number", [4711, 1, 5])  # Each has another incident.
-@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize(  # The other numbers select the other incidents.
+    ("name", "number"), [*((name, 4711) for name in NAMES), ("exam/find", 1), ("exam/find", 5)]
+)
 def test_setting_from_the_lessons_costs_no_points(name: str, number: int, line: str) -> None:
     task = get_exercise(name, number)
     inputs = (*task.list_solution(), *typed(task.setup.nodes[0], line))

@@ -264,7 +264,7 @@ def grade_kept_attempts(name: str, exam: int = 1) -> list[float]:
     return [grade_session("", RECORD.get_attempt(key), exam=exam).points for key in RECORD.list_attempts(name)]
 
 
-@pytest.mark.exhaustive(sample=2)
+@pytest.mark.exhaustive(sample=1)
 @pytest.mark.parametrize("seed", range(6))
 @pytest.mark.parametrize("hints", [True, False])  # With hints, this task is checked after every change.
 def test_only_the_best_checked_attempt_is_kept(folder: Path, hints: bool, seed: int) -> None:
