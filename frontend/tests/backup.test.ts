@@ -3,7 +3,13 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { strToU8, zipSync } from "fflate";
 import { readSavedFile, writeArchive } from "../src/extension/backup_archive";
-import { includesWork, isCopyOf, parseNotebook } from "../src/extension/backup_content";
+import {
+  compareCopies,
+  findReplacedCells,
+  includesWork,
+  isCopyOf,
+  parseNotebook,
+} from "../src/extension/backup_content";
 
 const formatNotebook = (cell: unknown) =>
   JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] });
@@ -50,6 +56,17 @@ test("a notebook includes the work of its earlier versions only", () => {
   assert.deepEqual(results, [true, true, false, false, false]);
 });
 
+test("a saved notebook replaces a copy only if it has all of its work, and no cell is lost", () => {
+  const create = (changes?: object, source = "") =>
+    ({ metadata: changes ? { hasim_record: { changes } } : {}, cells: [{ ...CELL, source }] }) as never;
+  const copies = [undefined, { a: 1 }, { a: 2 }, { a: 3 }, { a: 1, b: 1 }].map((changes) => create(changes));
+  const compare = (saved: never) => copies.map((copy) => compareCopies(saved, copy));
+  assert.deepEqual(compare(create({ a: 2 })), ["replace", "replace", "present", "present", "separate"]);
+  assert.deepEqual(compare(create({ a: 2 }, "notes")), ["replace", "replace", "replace", "separate", "separate"]);
+  assert.equal(findReplacedCells(create({ a: 1 }, "notes"), create({ a: 2 }, "notes")), undefined);
+  assert.deepEqual(findReplacedCells(create({ a: 1 }, "notes"), create({ a: 2 })), create(undefined, "notes"));
+});
+
 const NOTEBOOK = formatNotebook(CELL);
 const readArchive = (data: Uint8Array<ArrayBuffer>) => readSavedFile(new File([data], "work.zip"));
 const addEntry = (name: string, text: string) => zipSync({ "a.ipynb": strToU8(NOTEBOOK), [name]: strToU8(text) });
@@ -74,6 +91,12 @@ test("an archive is rejected wherever it is cut off, and if any notebook in it i
 test("an archive with a path outside its folder is rejected", async () => {
   for (const name of ["../b.ipynb", "a/../../b.txt", "/b.ipynb", "..\\b.ipynb", "\\b.ipynb", "C:b.ipynb"])
     await assert.rejects(readArchive(addEntry(name, NOTEBOOK)), { reason: "escapingFile" }, name);
+});
+
+test("a name is rejected if it has too many bytes", async () => {
+  await readArchive(addEntry(`${"a".repeat(150)}/${"b".repeat(150)}.ipynb`, NOTEBOOK));
+  for (const stem of ["b".repeat(250), "課".repeat(90)])
+    await assert.rejects(readArchive(addEntry(`${stem}.ipynb`, NOTEBOOK)), { reason: "longName" }, stem);
 });
 
 test("a large notebook is rejected, whatever size its archive declares", async () => {

@@ -8,9 +8,9 @@ import type { NotebookPanel } from "@jupyterlab/notebook";
 import { UUID } from "@lumino/coreutils";
 import { Signal } from "@lumino/signaling";
 import { Widget } from "@lumino/widgets";
-import { createBox, createButton, createElement } from "../dom";
+import { createBox, createButton, createElement, createNotice } from "../dom";
 import { FileError, isArchive, readSavedFile, type SavedNotebook } from "./backup_archive";
-import { hasWork, isCopyOf, listExtraCells, parseNotebook } from "./backup_content";
+import { compareCopies, findReplacedCells, hasWork, isCopyOf, parseNotebook } from "./backup_content";
 import { checkCopies, isCopyForFile } from "./backup_copies";
 import { downloadWork } from "./backup_download";
 import { MESSAGES } from "./backup_messages";
@@ -18,7 +18,6 @@ import { attachOfflineNotice, attachStaleNotice } from "./backup_offline";
 import { type Outcome, type RestoreTarget, restoreNotebooks } from "./backup_restore";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
-import type { FileGuard } from "./file_guard";
 import { getLanguage, saveNewNotebook } from "./notebooks";
 import { getRealPath, getUser } from "./real_file";
 import { getRecordState } from "./record_state";
@@ -36,17 +35,22 @@ let isCopyingEnabled = true;
 class Backup {
   private timer: number | undefined;
   private kernelId = "";
+  private notice: Widget | undefined;
 
   constructor(
     private readonly app: JupyterFrontEnd,
     readonly panel: NotebookPanel,
-    private readonly guard: FileGuard,
+    private readonly connection: Connection,
     private readonly updater: LessonUpdater,
     private readonly restore: () => Promise<void>,
   ) {}
 
   get messages() {
     return MESSAGES[getLanguage(this.panel)];
+  }
+
+  private get guard() {
+    return this.connection.guard;
   }
 
   private get model() {
@@ -130,10 +134,26 @@ class Backup {
     }
   }
 
-  readonly download = () => {
-    const openPanels = [...backups.values()].map(({ panel }) => panel);
-    downloadWork(this.panel, openPanels).catch(this.reportFailure);
-  };
+  readonly download = () => void this.downloadAndList().catch(this.reportFailure);
+
+  /** Download the work, and list the notebooks above this one. A dialog would hide the notice of a lost server. */
+  private async downloadAndList(): Promise<void> {
+    const { app, connection, messages, panel } = this;
+    this.notice?.dispose();
+    const openPanels = [...backups.values()].map((backup) => backup.panel);
+    const { name, paths, hasServer } = await downloadWork(panel, openPanels, connection, app.serviceManager.contents);
+    const folder = PathExt.dirname(panel.context.path);
+    const notebooks = paths.map((path) => PathExt.relative(folder, path).replace(/\.ipynb$/, ""));
+    this.showNotice(messages.downloaded(name, notebooks) + (hasServer ? "" : messages.withoutServer));
+  }
+
+  private showNotice(text: string): void {
+    const close = createButton("", this.messages.close, () => this.notice?.dispose());
+    this.notice?.dispose();
+    this.notice = new Widget({ node: createNotice(text, close) });
+    this.notice.addClass("hasim-backup-result");
+    this.panel.contentHeader.addWidget(this.notice);
+  }
 
   /** Safari extracts an archive after downloading it, so the learner can choose several files. */
   chooseFile(): void {
@@ -160,8 +180,11 @@ class Backup {
 
   /** Put each notebook in its place, and list what became of it. */
   private async continueFromAll(notebooks: SavedNotebook[]): Promise<void> {
-    const { app, messages, panel } = this;
-    if (!(await this.confirmServer())) return;
+    if (await this.confirmServer()) await this.showOutcomes(await this.putInPlace(notebooks));
+  }
+
+  private async putInPlace(notebooks: SavedNotebook[]): Promise<Outcome[]> {
+    const { app, panel } = this;
     const target: RestoreTarget = {
       contents: app.serviceManager.contents,
       folder: PathExt.dirname(panel.context.path),
@@ -171,11 +194,19 @@ class Backup {
     const outcomes = await restoreNotebooks(target, notebooks);
     app.shell.activateById(panel.id);
     workRestored.emit();
+    return outcomes;
+  }
 
-    const formatOutcome = ({ path, kind }: Outcome) =>
-      `${PathExt.relative(target.folder, path)}: ${messages.outcomes[kind]}`;
+  private formatOutcome({ path, kind, replacedPath }: Outcome): string {
+    const { messages, panel } = this;
+    const text = replacedPath ? messages.cellsKept(PathExt.basename(replacedPath)) : messages.outcomes[kind];
+    return `${PathExt.relative(PathExt.dirname(panel.context.path), path)}: ${text}`;
+  }
+
+  private async showOutcomes(outcomes: Outcome[]): Promise<void> {
+    const { messages } = this;
     const list = createElement("ul", "hasim-backup-outcomes");
-    list.append(...outcomes.map((outcome) => createElement("li", "", formatOutcome(outcome))));
+    list.append(...outcomes.map((outcome) => createElement("li", "", this.formatOutcome(outcome))));
     const body = new Widget({ node: createBox("", list) });
     await showDialog({ title: messages.restoredTitle, body, buttons: [Dialog.okButton({ label: messages.close })] });
   }
@@ -185,7 +216,7 @@ class Backup {
     const load = async ({ content, path }: SavedNotebook) => {
       this.app.shell.activateById(this.panel.id);
       await this.panel.sessionContext.ready;
-      await this.load(await this.updater.updateContent(content, path));
+      return this.load(await this.updater.updateContent(content, path));
     };
     return { content: this.model.sharedModel.toJSON(), load };
   }
@@ -205,33 +236,38 @@ class Backup {
     return false;
   }
 
-  /** Load earlier work into this panel. If the panel has other work or another lesson, open a new one instead. */
+  /** Load earlier work into this panel. If the panel has other work or another lesson, open the work in its place. */
   private async continueFrom(saved: INotebookContent, name: string): Promise<void> {
     await this.panel.sessionContext.ready;
     if (!(await this.confirmServer())) return;
     const notebook = await this.updater.updateContent(saved, name);
     const current = this.model.sharedModel.toJSON();
-    if (hasWork(current) || !hasWork(notebook) || !isCopyOf(notebook, current)) {
-      await this.app.commands.execute("docmanager:open", { path: await this.saveBeside(notebook, name) });
+    if (isCopyOf(notebook, current) && compareCopies(notebook, current) === "replace") {
+      const { path } = this.panel.context;
+      const replacedPath = await this.load(notebook);
+      if (replacedPath) this.showNotice(this.formatOutcome({ path, kind: "restored", replacedPath }));
       return;
     }
-    await this.load(notebook);
+    const [outcome] = await this.putInPlace([{ path: name, content: notebook }]);
+    await this.app.commands.execute("docmanager:open", { path: outcome.path });
+    if (outcome.kind === "present" || outcome.replacedPath) await this.showOutcomes([outcome]);
   }
 
-  /** Replace this notebook, which has no work, and keep it in another file if that would lose a cell. */
-  private async load(notebook: INotebookContent): Promise<void> {
+  /** Replace this notebook with one that has all its work. If that would lose a cell, return the file that keeps it. */
+  private async load(notebook: INotebookContent): Promise<string | undefined> {
     const { content, context } = this.panel;
-    const current = this.model.sharedModel.toJSON();
-    if (listExtraCells(current, notebook).length) await this.saveBeside(current, context.path, "-original");
+    const replaced = findReplacedCells(this.model.sharedModel.toJSON(), notebook);
+    const replacedPath = replaced && (await this.saveBeside(replaced, context.path, "-original"));
     getRecordState(context).load(notebook);
     await this.restore();
     content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
     this.panel.activate();
     content.scrollToItem(content.activeCellIndex, "center").catch(() => {}); // rejected if another scroll replaces it
+    return replacedPath;
   }
 
   /** Save a notebook under an unused name in this notebook's folder, and return its path. */
-  private async saveBeside(content: INotebookContent, name: string, suffix = ""): Promise<string> {
+  private async saveBeside(content: INotebookContent, name: string, suffix: string): Promise<string> {
     const { contents } = this.app.serviceManager;
     const folder = PathExt.dirname(this.panel.context.path);
     return saveNewNotebook(contents, folder, PathExt.basename(name, PathExt.extname(name)) + suffix, content);
@@ -293,7 +329,7 @@ export async function attachBackup(
   updater: LessonUpdater,
   restore: () => Promise<void>,
 ): Promise<void> {
-  const backup = new Backup(app, panel, connection.guard, updater, restore);
+  const backup = new Backup(app, panel, connection, updater, restore);
   backups.set(panel, backup);
   panel.disposed.connect(() => backups.delete(panel));
   if (!app.commands.hasCommand(OPEN_COMMAND)) addCommands(app);

@@ -13,6 +13,7 @@ const MAX_NOTEBOOK_BYTES = 16 * MEGABYTE;
 const MAX_ARCHIVE_BYTES = 64 * MEGABYTE;
 const MAX_TOTAL_BYTES = 128 * MEGABYTE;
 const MAX_ENTRIES = 1000;
+const MAX_NAME_BYTES = 200; // a file system allows 255, and the names of copies and autosaves are longer
 const CHUNK_BYTES = 4096; // compressed data expands about 1000-fold at most
 
 export interface SavedNotebook {
@@ -23,7 +24,7 @@ export interface SavedNotebook {
 
 /** The reason why a file cannot be used, which is the key of its message. */
 export class FileError extends Error {
-  constructor(readonly reason: "wrongFile" | "largeFile" | "escapingFile") {
+  constructor(readonly reason: "wrongFile" | "largeFile" | "longName" | "escapingFile") {
     super(reason);
   }
 }
@@ -80,6 +81,7 @@ function extractEntries(data: Uint8Array, names: string[]): Map<string, Uint8Arr
 
 async function readNotebook(path: string, data: Blob): Promise<SavedNotebook> {
   if (data.size > MAX_NOTEBOOK_BYTES) throw new FileError("largeFile");
+  if (strToU8(path.slice(path.lastIndexOf("/") + 1)).length > MAX_NAME_BYTES) throw new FileError("longName");
   const content = parseNotebook(await data.text());
   if (!content) throw new FileError("wrongFile");
   return { path, content };

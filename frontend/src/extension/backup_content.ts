@@ -66,6 +66,12 @@ export function includesWork(notebook: INotebookContent, other: INotebookContent
   return counts.length > 0 && counts.every(([writer, count]) => Number(version[writer]) >= Number(count));
 }
 
+/** Return the name of a lesson without its edition, such as "01-failover", or "" for any other notebook. */
+export function getLessonStem(notebook: INotebookContent): string {
+  const name = getLessonName(notebook);
+  return typeof name === "string" ? name.slice(name.lastIndexOf("/") + 1) : "";
+}
+
 const getSource = (cell: ICell) => [cell.source].flat().join("");
 
 /** List the cells of a notebook that are neither empty nor in another notebook. */
@@ -73,6 +79,19 @@ export function listExtraCells(notebook: INotebookContent, other: INotebookConte
   const describe = (cell: ICell) => `${cell.cell_type} ${getSource(cell)}`;
   const known = new Set(other.cells.map(describe));
   return notebook.cells.filter((cell) => getSource(cell) && !known.has(describe(cell)));
+}
+
+/** Decide whether a saved notebook adds nothing to the server's copy, replaces it, or must be kept beside it. */
+export function compareCopies(saved: INotebookContent, current: INotebookContent): "present" | "replace" | "separate" {
+  if (includesWork(current, saved) && !listExtraCells(saved, current).length) return "present";
+  return hasWork(saved) && includesWork(saved, current) ? "replace" : "separate";
+}
+
+/** Return what to keep of a notebook that a saved one replaces: its cells if any would be lost, but not its work. */
+export function findReplacedCells(current: INotebookContent, saved: INotebookContent): INotebookContent | undefined {
+  if (!listExtraCells(current, saved).length) return;
+  const { hasim_record: _, ...metadata } = current.metadata;
+  return { ...current, metadata };
 }
 
 /** Whether a notebook has most cells of a lesson, including its set-up cell. The learner may have edited some. */

@@ -1,11 +1,14 @@
-// Decides which of the browser's copies are the learner's. The offer to continue, the download and the index all ask here.
+// Decides which copies of notebooks are the learner's. The offer to continue, the download and the index all ask here.
 
+import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { Contents } from "@jupyterlab/services";
 import { isEscaping } from "./backup_archive";
-import { parseNotebook } from "./backup_content";
+import { getLessonStem, hasWork, parseNotebook } from "./backup_content";
 import { type CopyKey, listCopies, readCopy } from "./backup_store";
 import { getRealPath, getUser, isFolderTemporary } from "./real_file";
+
+const EDITION_FOLDER = /^[a-z]{2}(-pcs)?$/;
 
 /** The keys of the copies whose files had been replaced or deleted when this page last asked the server. */
 const orphans = new Set<string>();
@@ -40,14 +43,14 @@ export async function checkCopies(contents: Contents.IManager): Promise<void> {
   await Promise.allSettled(checks);
 }
 
-export interface BrowserCopy {
+export interface NotebookCopy {
   text: string;
   content: INotebookContent;
 }
 
 /** Read the learner's newest copy of each notebook, by its path on the server. This needs no server. */
-export async function readLatestCopies(): Promise<Map<string, BrowserCopy>> {
-  const latest = new Map<string, BrowserCopy>();
+export async function readLatestCopies(): Promise<Map<string, NotebookCopy>> {
+  const latest = new Map<string, NotebookCopy>();
   for (const { key, path } of await listServerCopies()) {
     if (latest.has(path) || orphans.has(JSON.stringify(key))) continue;
     const text = await readCopy(key).catch(() => "");
@@ -55,4 +58,42 @@ export async function readLatestCopies(): Promise<Map<string, BrowserCopy>> {
     if (content) latest.set(path, { text, content });
   }
   return latest;
+}
+
+async function listFolder(contents: Contents.IManager, folder: string): Promise<Contents.IModel[]> {
+  return (await contents.get(folder, { content: true })).content;
+}
+
+/** Read a notebook as a text, which the server need not validate. Return "" if the server refuses the file. */
+async function readText(contents: Contents.IManager, path: string): Promise<string> {
+  const file = await contents.get(path, { type: "file", format: "text", content: true }).catch((error) => {
+    if (error?.response?.status < 500) return { content: "" };
+    throw error;
+  });
+  return typeof file.content === "string" ? file.content : JSON.stringify(file.content); // JupyterLite may parse it
+}
+
+/** List a folder and, if it has an edition of the course, the folders of the other editions. */
+async function listEditions(contents: Contents.IManager, folder: string): Promise<string[]> {
+  if (!EDITION_FOLDER.test(PathExt.basename(folder))) return [folder];
+  const siblings = await listFolder(contents, PathExt.dirname(folder));
+  return siblings.filter(({ name, type }) => type === "directory" && EDITION_FOLDER.test(name)).map(({ path }) => path);
+}
+
+/** Read the lessons with work that the server has in a folder and its other editions, by their paths. */
+export async function readServerLessons(contents: Contents.IManager, folder: string) {
+  const lessons = new Map<string, NotebookCopy>();
+  const read = async ({ name, path }: Contents.IModel) => {
+    const text = await readText(contents, path);
+    const content = parseNotebook(text);
+    if (!content || !hasWork(content)) return;
+    // A lesson under another name, such as that of a classmate, was put there by hand.
+    const stem = getLessonStem(content);
+    if (stem && name.startsWith(stem)) lessons.set(path, { text, content });
+  };
+  for (const edition of await listEditions(contents, folder)) {
+    const files = await listFolder(contents, edition);
+    await Promise.all(files.filter(({ type }) => type === "notebook").map(read));
+  }
+  return lessons;
 }

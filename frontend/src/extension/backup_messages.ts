@@ -6,6 +6,8 @@ const en = {
     "Download your work before you close this page. If the connection does not return, open the lesson again as you did at first, and click “Continue from file”.",
   download: "Download my work",
   downloadMenu: "Download My Work",
+  downloaded: (file: string, notebooks: string[]) => `The download, ${file}, contains: ${notebooks.join(", ")}.`,
+  withoutServer: " Lessons that are only on the server could not be included.",
   stale: "This page is out of date.",
   staleAdvice:
     "The server was restarted, or the notebook was changed elsewhere, so this page no longer saves anything. Reload it, or close it.",
@@ -31,6 +33,8 @@ const en = {
     `${name} is damaged or has no notebook, so nothing was changed. Choose the .zip or .ipynb file that you downloaded from a lesson.`,
   largeFile: (name: string) =>
     `${name} is too large, so nothing was changed. The limits are 16 MB for a notebook, and 64 MB (128 MB when extracted) and 1,000 files for a .zip file.`,
+  longName: (name: string) =>
+    `${name} has a name that is too long for a notebook, so nothing was changed. Rename that notebook, and try again.`,
   escapingFile: (name: string) => `${name} has a path that leads outside its folder, so nothing was changed.`,
   restoredTitle: "Your work was loaded",
   outcomes: {
@@ -39,6 +43,7 @@ const en = {
     present: "already up to date",
     newer: "this browser has newer work, which is offered when you open the lesson",
   },
+  cellsKept: (file: string) => `restored; the cells that it replaced are in ${file}`,
   damagedCopy: "The copy in this browser cannot be read. If you downloaded your work, click “Continue from file”.",
   failed: (reason: string) => `Reason: ${reason}`,
 };
@@ -49,6 +54,8 @@ const ja: typeof en = {
     "このページを閉じる前に、作業内容をダウンロードしてください。接続が戻らない場合は、最初と同じ方法でレッスンを開き直し、「ファイルから再開」をクリックします。",
   download: "作業内容をダウンロード",
   downloadMenu: "作業内容をダウンロード",
+  downloaded: (file, notebooks) => `ダウンロードした ${file} の内容: ${notebooks.join("、")}。`,
+  withoutServer: "サーバにしかないレッスンは含まれていません。",
   stale: "このページは古くなっています。",
   staleAdvice:
     "サーバが再起動されたか、ノートブックがほかの場所で変更されたため、このページでは何も保存しません。再読み込みするか、閉じてください。",
@@ -75,6 +82,8 @@ const ja: typeof en = {
     `${name} は破損しているか、ノートブックを含んでいないため、何も変更していません。レッスンからダウンロードした .zip または .ipynb ファイルを選んでください。`,
   largeFile: (name) =>
     `${name} は大きすぎるため、何も変更していません。上限は、ノートブックが 16 MB、.zip ファイルが 64 MB（展開後 128 MB）、1,000 ファイルです。`,
+  longName: (name) =>
+    `${name} のノートブックの名前が長すぎるため、何も変更していません。名前を短くして、やり直してください。`,
   escapingFile: (name) => `${name} にはフォルダの外を指すパスが含まれているため、何も変更していません。`,
   restoredTitle: "作業内容を読み込みました",
   outcomes: {
@@ -83,6 +92,7 @@ const ja: typeof en = {
     present: "すでに最新です",
     newer: "これより新しい作業内容がブラウザにあり、レッスンを開くとそこから再開できます",
   },
+  cellsKept: (file) => `復元しました。置き換えられたセルは ${file} にあります`,
   damagedCopy:
     "ブラウザ内のコピーを読み込めません。作業内容をダウンロードしてある場合は、「ファイルから再開」をクリックしてください。",
   failed: (reason) => `理由: ${reason}`,

@@ -1,17 +1,27 @@
-// Puts the notebooks of a downloaded archive back on a server. It replaces only a copy of the same lesson without work.
+// Puts the notebooks of a downloaded archive back on a server. It replaces a lesson only if that loses no work.
 
 import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { Contents } from "@jupyterlab/services";
 import type { SavedNotebook } from "./backup_archive";
-import { getLessonName, hasWork, includesWork, isCopyOf, listExtraCells } from "./backup_content";
-import { type BrowserCopy, readLatestCopies } from "./backup_copies";
+import {
+  compareCopies,
+  findReplacedCells,
+  getLessonName,
+  getLessonStem,
+  hasWork,
+  includesWork,
+  isCopyOf,
+} from "./backup_content";
+import { type NotebookCopy, readLatestCopies } from "./backup_copies";
 import { saveNewNotebook } from "./notebooks";
 
 /** Where a notebook's work is now. `separate` means in a new file, and `newer` in the browser, which had later work. */
 export interface Outcome {
   path: string;
   kind: "restored" | "separate" | "present" | "newer";
+  /** The file that has the cells of the server's copy, if the restored notebook lacks some. */
+  replacedPath?: string;
 }
 
 /** The parts of the page that a restoration needs. */
@@ -19,8 +29,10 @@ export interface RestoreTarget {
   contents: Contents.IManager;
   /** The folder of the notebook in which the learner has chosen the file. */
   folder: string;
-  /** Return the notebook with a path if it is open. Its file must not be written to. */
-  findOpen(path: string): { content: INotebookContent; load(saved: SavedNotebook): Promise<void> } | undefined;
+  /** Return the notebook with a path if it is open. Its file must not be written to. `load` returns `replacedPath`. */
+  findOpen(
+    path: string,
+  ): { content: INotebookContent; load(saved: SavedNotebook): Promise<string | undefined> } | undefined;
   /** Keep a copy in the browser of a notebook that has just been written. */
   keepCopy(path: string, content: INotebookContent): Promise<void>;
 }
@@ -32,6 +44,8 @@ async function findOriginal(target: RestoreTarget, saved: SavedNotebook): Promis
   const lesson = getLessonName(saved.content);
   const paths = [PathExt.join(target.folder, name)];
   if (lesson) paths.push(PathExt.join(PathExt.dirname(target.folder), edition, name), saved.path);
+  // A browser renames a second download of the same notebook.
+  if (lesson && name === saved.path) paths.push(PathExt.join(target.folder, `${getLessonStem(saved.content)}.ipynb`));
   for (const path of new Set(paths)) {
     const read = () => target.contents.get(path, { type: "notebook", content: true }).then((file) => file.content);
     const content: INotebookContent | null = target.findOpen(path)?.content ?? (await read().catch(() => null));
@@ -48,15 +62,16 @@ function saveBeside(target: RestoreTarget, path: string, content: INotebookConte
 async function restoreNotebook(
   target: RestoreTarget,
   saved: SavedNotebook,
-  copies: Map<string, BrowserCopy>,
+  copies: Map<string, NotebookCopy>,
 ): Promise<Outcome> {
   const { content } = saved;
   const original = await findOriginal(target, saved);
-  if (original && includesWork(original.content, content) && !listExtraCells(content, original.content).length)
-    return { path: original.path, kind: "present" };
+  const action = original && compareCopies(content, original.content);
+  if (original && action === "present") return { path: original.path, kind: "present" };
 
-  if (!original || hasWork(original.content) || !hasWork(content)) {
-    const wanted = original?.path ?? PathExt.join(target.folder, PathExt.basename(saved.path));
+  if (!original || action === "separate") {
+    const folder = original ? PathExt.dirname(original.path) : target.folder;
+    const wanted = PathExt.join(folder, PathExt.basename(saved.path));
     const path = await saveBeside(target, wanted, content);
     await target.keepCopy(path, content);
     return { path, kind: path === wanted ? "restored" : "separate" };
@@ -64,18 +79,16 @@ async function restoreNotebook(
 
   const { path } = original;
   const open = target.findOpen(path);
-  if (open) {
-    await open.load(saved);
-    return { path, kind: "restored" };
-  }
+  if (open) return { path, kind: "restored", replacedPath: await open.load(saved) };
   // A lesson offers the browser's copy only while its file has no work.
-  const inBrowser = copies.get(path)?.content;
+  const inBrowser = hasWork(original.content) ? undefined : copies.get(path)?.content;
   if (inBrowser && includesWork(inBrowser, content) && !includesWork(content, inBrowser))
     return { path, kind: "newer" };
-  if (listExtraCells(original.content, content).length) await saveBeside(target, path, original.content, "-original");
+  const replaced = findReplacedCells(original.content, content);
+  const replacedPath = replaced && (await saveBeside(target, path, replaced, "-original"));
   await target.contents.save(path, { type: "notebook", format: "json", content });
   await target.keepCopy(path, content);
-  return { path, kind: "restored" };
+  return { path, kind: "restored", replacedPath };
 }
 
 /** Restore notebooks one after the other, and return what became of each. */

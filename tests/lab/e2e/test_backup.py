@@ -177,10 +177,13 @@ def test_file_neither_runs_code_nor_replaces_work(lab_page: LabPage, tmp_path: P
 
     file.write_text(json.dumps(notebook), encoding="utf-8")
     choose_file(page.locator(OPEN_BUTTON), file)
+    lab_page.wait_for_text(".hasim-backup-result", "the cells that it replaced are in 01-failover-original.ipynb")
     page.get_by_text("Forged output").wait_for()
     check_continued(lab_page, state)
     assert lab_page.path.with_stem("01-failover-original").exists()
 
+    notebook["metadata"]["hasim_record"]["changes"] = {"another kernel": 1}
+    file.write_text(json.dumps(notebook), encoding="utf-8")
     choose_file(find_in_file_menu(page, "continue-from-file"), file)
     page.wait_for_selector(".lm-TabBar-tab.jp-mod-current:has-text('01-failover-2.ipynb')")
     page.wait_for_selector(f"{LIVE_BOARD}:visible")

@@ -158,6 +158,8 @@ def test_copy_of_a_replaced_file_is_neither_counted_nor_downloaded(lab_page: Lab
         wait_for_rest(first.page)
     with ZipFile(download(first.page.locator(f"{NOTICE} button"), tmp_path)) as archive:
         assert archive.namelist() == [f"hasim-lessons/ja/{name}" for name in (FIRST, SECOND)]
+    first.wait_for_text(".hasim-backup-result", "01-failover、02-status-and-logs。サーバにしかないレッスン")
+    first.save_screenshot("download-listed-offline")
     first.page.close()
     shutil.rmtree(home / "work")
     with launch(lab_page, home, f"ja/{INDEX}", port, is_binder=False) as second:
@@ -205,6 +207,7 @@ def test_archive_is_untrusted_and_replaces_no_work(lab_page: LabPage, tmp_path: 
         truncated: "is damaged",
         write_archive(tmp_path / "large.zip", lessons | {"a.ipynb": " " * 17 * 2**20}): "is too large",
         write_archive(tmp_path / "escaping.zip", lessons | {"../../a.ipynb": "{}"}): "has a path that leads outside",
+        write_archive(tmp_path / "long.zip", lessons | {f"{'z' * 300}.ipynb": lessons[f"en/{SECOND}"]}): "has a name",
     }
     with launch(lab_page, tmp_path / "home", f"en/{INDEX}") as opened:
         page = opened.page
