@@ -159,7 +159,6 @@ def test_copy_of_a_replaced_file_is_neither_counted_nor_downloaded(lab_page: Lab
     with ZipFile(download(first.page.locator(f"{NOTICE} button"), tmp_path)) as archive:
         assert archive.namelist() == [f"hasim-lessons/ja/{name}" for name in (FIRST, SECOND)]
     first.wait_for_text(".hasim-backup-result", "01-failover、02-status-and-logs。サーバにしかないレッスン")
-    first.save_screenshot("download-listed-offline")
     first.page.close()
     shutil.rmtree(home / "work")
     with launch(lab_page, home, f"ja/{INDEX}", port, is_binder=False) as second:
