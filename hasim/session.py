@@ -738,7 +738,8 @@ class Session(Replay):
         Warns
         -----
         UserWarning
-            If the cluster has settled and the resource is not on `node`. The warning gives the reason.
+            If the cluster has settled and the resource is not on `node`. The warning gives the reason, and `why` has
+            the fixes.
 
         Examples
         --------
@@ -750,7 +751,13 @@ class Session(Replay):
         movable = get_movable(self.world, resource, self.lang)
         self._perform("move", resource, settle, node=node, force=bool(force), tools=tools)
         if settle and not is_placed(get_resource(self.world, movable.id, self.lang), node):
-            lines = [translate("session.not_moved", self.lang, resource=resource, node=node), str(self.why(movable.id))]
+            explanation = self.why(movable.id)
+            reaction = explanation.reaction
+            lines = [
+                translate("session.not_moved", self.lang, resource=resource, node=node),
+                reaction.decider if reaction and reaction.requested_node and reaction.decider else explanation.summary,
+                translate("session.not_moved.why", self.lang, resource=resource),
+            ]
             warnings.warn("\n".join(lines), stacklevel=2)
 
     def ban(self, resource: str, node: str, *, settle: bool = True, tools: str = CRM) -> None:
@@ -1933,16 +1940,18 @@ class Session(Replay):
     ) -> list[Remedy]:
         """Suggest changes that would let a resource run, and one that would keep its problem from recurring.
 
-        Each remedy has been run on a copy of the cluster, where it worked, stopped nothing else, and fenced no healthy
-        node. A manual repair cannot be tried, so only the steps before it have commands. A change with
-        ``is_prevention`` comes last. With it, the same fault did less harm on a copy.
+        Each remedy has been run on a copy of the cluster, where it worked and fenced no healthy node. None leaves a new
+        ban, deletes a rule, stops an instance that should run, or keeps a service from failing over. A manual repair
+        cannot be tried, so only the steps before it have commands. A change with ``is_prevention`` comes last. With
+        it, the same fault did less harm on a copy.
 
         Parameters
         ----------
         resource : str
             Resource id.
         node : str, optional
-            Suggest how to place the resource on this node.
+            Suggest how to place the resource on this node: remove what is in the way there, move it, wait, and clear
+            the move's constraints. The list is empty if the resource is there already, or if no safe way is known.
         seen_from : str, optional
             The node whose view is used. By default, a node of the quorate partition, or else of the largest one.
         lang : {"en", "ja"}, optional

@@ -13,6 +13,8 @@ from typing import Final
 from hasim.explain import categories
 from hasim.explain.cause import Cause, join_clauses, merge_by_kind
 from hasim.explain.remedies import Remedy
+from hasim.explain.remedies.gate import Protection
+from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.situations import Situation
 from hasim.explain.statement import (
     ACTUAL_STATE,
@@ -395,6 +397,11 @@ def add_statements(
     old = [item for item in explanation.statements if item.role is not replacing]
     statements = (*new, *old) if first else (*old, *new)
     return replace(explanation, statements=tuple(filter(None, statements)))
+
+
+def screen_remedies(explanation: Explanation, scheduler: WhatIfScheduler) -> Explanation:
+    """Return a copy with only the remedies that, according to the scheduler, leave the cluster no less protected."""
+    return replace(explanation, find_remedies=lambda: Protection(scheduler).screen(explanation.remedies))
 
 
 def note_omitted(explanation: Explanation, causes: Iterable[Cause]) -> list[Statement]:

@@ -12,7 +12,7 @@ from hasim.explain import categories
 from hasim.explain.causes.activity import describe_other_actions, note_fencing, note_operations
 from hasim.explain.causes.node import explain_scheduled_node
 from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
-from hasim.explain.explanation import Explanation
+from hasim.explain.explanation import Explanation, screen_remedies
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.runtime_facts import infer_runtime_facts
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
@@ -45,7 +45,8 @@ class CibExplainer:
         """Explain a resource or node. Raise KeyError for an unknown name."""
         cluster = self._decision.cluster
         if not resolve_primitives(cluster, name) and cluster.node(name) is not None:
-            return explain_scheduled_node(self._decision, name, self._lang, self._facts, self._zone)
+            explanation = explain_scheduled_node(self._decision, name, self._lang, self._facts, self._zone)
+            return screen_remedies(explanation, self._scheduler)
         return ResourceExplainer(self._scheduler, name, self._lang, self._facts, self._decision).explain()
 
     def format_lines(self, name: str = "") -> list[str]:

@@ -14,8 +14,7 @@ from hasim.core.scheduler.summary_text import format_summary
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.injection import Injections, inject
-from hasim.core.simulate.transition import simulate_transition
-from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
+from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler, apply_decision
 from hasim.replay.scenarios.sbd import infer_sbd_setup
 from hasim.simulator.stack.agents.node_attributes import find_published_attribute
 from hasim.simulator.stack.daemons.status_edits import put_attribute
@@ -121,10 +120,7 @@ def _add_agent_attributes(cib: Cib, now: int) -> Cib:
 def _simulate_transition(cib: Cib, now: int, *edits: CibEdit) -> tuple[Cib, TransitionSummary]:
     """Schedule the edited CIB and assume that all actions succeed; return the resulting CIB and the summary."""
     decision = WhatIfScheduler(cib, now, sanitized=True).schedule(*edits)
-    known = {name for leaf in decision.cluster.leaves() for name in (leaf.id, leaf.history_name) if name is not None}
-    feature_set = cib.root.get("crm_feature_set") or ""
-    result = simulate_transition(decision.cluster.cib, decision.graph, known=known, now=now, feature_set=feature_set)
-    return result.cib, decision.summary
+    return apply_decision(decision, now), decision.summary
 
 
 def forecast_transition(cib: Cib, *, dead: tuple[str, ...] = (), down: tuple[str, ...] = ()) -> SchedulerForecast:

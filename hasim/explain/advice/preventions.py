@@ -11,6 +11,8 @@ from hasim.explain.advice import propose_preventions, try_preventions
 from hasim.explain.advice.fault_history import FaultHistory
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies import Remedy
+from hasim.explain.remedies.gate import Protection
+from hasim.explain.runtime_facts import create_scheduler
 from hasim.replay.history.episodes import Episode
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack.status.viewpoint import Viewpoint
@@ -45,9 +47,10 @@ def _list_with_prevention(history: FaultHistory) -> list[Remedy]:
     """Return the repairs and the first prevention that passes. The fix of a mere warning is only a candidate."""
     explanation = history.explanation
     repairs = [remedy for remedy in explanation.remedies if remedy not in history.warning_fixes]
+    protection = Protection(create_scheduler(history.viewpoint.cib, history.world))
     for propose, try_candidate in PREVENTIONS:
         for candidate in propose(history):
             prevention = try_candidate(history, candidate)
-            if prevention:
+            if prevention and protection.allows(prevention):
                 return [*repairs, replace(prevention, lang=explanation.lang, is_prevention=True)]
     return repairs

@@ -121,8 +121,7 @@ def _add_stickiness(history: FaultHistory, fault: RepeatableFault) -> Iterator[E
     while stickiness <= preference:
         stickiness *= 10
     if leaf.stickiness < stickiness < INFINITY:
-        change = changes.set_meta_attribute(leaf.top.id, "resource-stickiness", str(stickiness))
-        yield Edit(replace(change, key="prevent.stickiness"))
+        yield Edit(changes.set_meta_attribute(leaf.top.id, "resource-stickiness", str(stickiness)))
         if leaf.top.promotable:  # The promoted role may be held only by the stickiness of its dependents.
             change = changes.set_default("resource-stickiness", str(stickiness))
             yield Edit(replace(change, key="prevent.default-stickiness"))

@@ -11,6 +11,7 @@ from functools import partial
 
 from hasim.explain import categories
 from hasim.explain.advice.propose_repairs import RepairProposer, propose_stop_timeout
+from hasim.explain.advice.propose_route import RouteProposer
 from hasim.explain.advice.rank_repairs import list_corrections, sort_remedies
 from hasim.explain.advice.try_cleanups import CleanupTester
 from hasim.explain.advice.try_preventions import find_split_brain_prevention
@@ -26,15 +27,14 @@ from hasim.explain.cause import (
     list_cause_changes,
     list_cause_nodes,
 )
-from hasim.explain.causes.resource import list_single_remedies, suggest_remedies
+from hasim.explain.causes.resource import list_single_remedies
 from hasim.explain.cluster_copy import Trial, repair_network
 from hasim.explain.explanation import Explanation
 from hasim.explain.live.plan_verification import verify_plan
 from hasim.explain.remedies import Remedy, changes
-from hasim.explain.runtime_facts import collect_runtime_facts
+from hasim.explain.runtime_facts import collect_runtime_facts, create_scheduler, unpack_now
 from hasim.explain.situations import Situation
 from hasim.simulator.engine import EventRecord
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
@@ -77,32 +77,45 @@ class RepairAdvisor:
         return self._select_remedies(explanation, others)
 
     def add_move_remedies(self, explanation: Explanation) -> Explanation:
-        """If a move has had no effect, start the remedies with the most advisable one that completes it."""
+        """If a move has had no effect, add the remedy that completes it, which comes first unless it has a risk."""
         node = explanation.reaction.requested_node if explanation.reaction else ""
         if not node:
             return explanation
 
         def find_remedies() -> list[Remedy]:
             remedies = [*self.suggest_placement(explanation.subject, node)[:1], *explanation.remedies]
-            return list({remedy.commands or remedy: remedy for remedy in remedies}.values())
+            distinct = {remedy.commands or remedy: remedy for remedy in remedies}
+            return sorted(distinct.values(), key=lambda remedy: (remedy.is_prevention, bool(remedy.risk)))
 
         return replace(explanation, find_remedies=find_remedies)
 
     def suggest_placement(self, resource: str, node: str) -> list[Remedy]:
-        """Search for the remedies that leave a resource running on a node, and return those that work."""
-        if self._viewpoint is None:
+        """Return the corrections of mistakes that leave a resource running on a node, and the route that does."""
+        proposer = self._create_route_proposer(resource, node)
+        if proposer is None or proposer.is_satisfied:
             return []
-        world = self._world
-        facts = collect_runtime_facts(world, self._viewpoint.node)
-        zone = get_timezone(world.timezone)
-        cib = self._viewpoint.cib
-        remedies = suggest_remedies(cib, int(world.now), resource, node, lang=self._lang, facts=facts, zone=zone)
-        return self.verify_placement(remedies, resource, node)
+        remedies = self._select_placing(proposer.propose_corrections(), resource, node)
+        for route in proposer.propose_routes():
+            found = self._select_placing([route], resource, node)
+            if found and (not found[0].is_manual or proposer.is_predicted(route)):
+                remedies += found
+                break
+        return sort_remedies(dict.fromkeys(remedies))
 
-    def verify_placement(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
-        """Return the remedies that leave a resource running on a node, without their needless changes."""
-        candidates = self._proposer.prepare_candidates(remedies)
-        return sort_remedies(self._tester.select_placing(candidates, resource, node))
+    def is_placed(self, resource: str, node: str) -> bool:
+        """Return whether a resource is on a node, or about to start there."""
+        proposer = self._create_route_proposer(resource, node)
+        return proposer is not None and proposer.is_satisfied
+
+    def _create_route_proposer(self, resource: str, node: str) -> RouteProposer | None:
+        view = self._viewpoint
+        if view is None or unpack_now(view.cib, self._world).node(node) is None:
+            return None
+        facts = collect_runtime_facts(self._world, view.node)
+        return RouteProposer(create_scheduler(view.cib, self._world), resource, node, facts, self._lang)
+
+    def _select_placing(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
+        return self._tester.select_placing(self._proposer.prepare_candidates(remedies), resource, node)
 
     def _select_remedies(self, explanation: Explanation, others: Sequence[Explanation]) -> list[Remedy]:
         """Return the remedies that work, most advisable first, after what ends a split brain or repeated fencing."""
@@ -225,7 +238,7 @@ class RepairAdvisor:
             if after is None:
                 continue
             has_removed_cause = not collect_obstacles(explanation) <= collect_obstacles(after)
-            if not has_removed_cause or self._tester.does_harm(trial):
+            if not has_removed_cause or self._tester.does_harm(tried, trial):
                 continue
 
             # The second part is the best remedy for the problem that remains.

@@ -1,7 +1,8 @@
 """Try repairs on copies of a simulated cluster.
 
-A repair passes if its commands succeed, the problem is gone once the cluster has settled, nothing that worked has
-stopped, and no healthy node has been fenced. A repair with a manual step is tried only up to that step.
+A repair passes if its commands succeed, the problem is gone once the cluster has settled, no healthy node has been
+fenced, and the result passes `hasim.explain.remedies.gate`. A repair with a manual step is tried only up to that step,
+and the scheduler judges the rest.
 """
 
 from __future__ import annotations
@@ -31,10 +32,12 @@ from hasim.explain.explanation import NODE_SITUATIONS, Explanation
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
 from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
-from hasim.explain.remedies.search import find_side_effects
-from hasim.explain.runtime_facts import unpack_now
+from hasim.explain.remedies.gate import Protection, add_warning
+from hasim.explain.remedies.remedy import find_side_effects
+from hasim.explain.runtime_facts import create_scheduler, unpack_now
 from hasim.explain.scheduling.transition_prediction import (
     is_active_on,
+    select_instances,
 )
 from hasim.explain.situations import Situation
 from hasim.simulator.engine import EventRecord
@@ -70,15 +73,15 @@ class RepairTester:
         """Return the manual remedies, and those that reach the goal, with their side effects."""
 
         def is_safe_success(remedy: Remedy, trial: Trial) -> bool:
-            return goal(remedy, trial) and not self.does_harm(trial)
+            return goal(remedy, trial) and not self.does_harm(remedy, trial)
 
         kept: list[Remedy] = []
-        for remedy in remedies:
+        for remedy in map(self._add_warning, remedies):
             has_timeout_remedy = any(item.changes[0].key == "timeout" for item in kept)
             if remedy.changes[0].key == "timeout" and has_timeout_remedy:
                 continue  # A shorter timeout was enough.
             if remedy.is_manual:
-                kept += self._try_until_manual(remedy)
+                kept += self._try_until_manual(remedy) if self._is_predicted_safe(remedy) else []
                 continue
             attempt = self.try_tools(remedy, is_safe_success)
             if attempt:
@@ -89,11 +92,12 @@ class RepairTester:
         return kept
 
     def select_placing(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
-        """Return the remedies that leave a resource running on a node, without their needless changes."""
+        """Return the remedies that leave a resource running on a node."""
 
         def is_placed(_: Remedy, trial: Trial) -> bool:
             leaves = list_leaves(trial.world, resource)
-            is_reported = is_active_on(leaves, node)
+            instances = [each for leaf in leaves for each in select_instances(leaf.cluster, leaf.configured_id)]
+            is_reported = is_active_on(instances, node)
             # For bundles and fence devices, the cluster's report is enough. Others must really run there.
             if any(leaf.bundle is not None or leaf.is_fence_device for leaf in leaves):
                 return is_reported
@@ -101,14 +105,12 @@ class RepairTester:
             return is_reported and all(node in running.get(leaf.configured_id, ()) for leaf in leaves)
 
         own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
-        # Different remedies may shrink to the same changes. Keep the first of each.
-        shortest: dict[frozenset[RemedyChange], Remedy] = {}
+        placing = []
         for remedy in self.select_working(remedies, is_placed, resource):
-            shortened = self._shorten(remedy, is_placed, resource)
             # The move of the resource itself is the purpose.
-            effects = tuple(effect for effect in shortened.effects if effect.resource not in own_primitives)
-            shortest.setdefault(frozenset(shortened.changes), replace(shortened, effects=effects))
-        return list(shortest.values())
+            effects = tuple(effect for effect in remedy.effects if effect.resource not in own_primitives)
+            placing.append(replace(remedy, effects=effects))
+        return placing
 
     def try_reconnecting(self, explanation: Explanation, remedy: Remedy) -> list[Remedy]:
         """Return a remedy that only repairs the network, with its assessment, if that solves an explained problem."""
@@ -128,23 +130,6 @@ class RepairTester:
         _, trial = attempt
         is_sooner = _find_last_start(trial, name) < unaided_ms - MIN_GAIN_MS
         return not is_sooner and find_running(trial.world) == find_running(self._baseline)
-
-    def _shorten(self, remedy: Remedy, goal: Goal, resource: str) -> Remedy:
-        """Drop each change without which a verified remedy still reaches its goal.
-
-        The scheduler cannot foresee what follows from a change, such as the attribute that a ping resource will set.
-        """
-        if remedy.is_manual or len(remedy.changes) == 1 or self._viewpoint is None:
-            return remedy
-        for change in remedy.changes:
-            if change.key == "remove-cli-constraint":
-                continue  # Overriding the constraint works too, but would leave it behind.
-            rest = tuple(other for other in remedy.changes if other is not change)
-            shorter = replace(remedy, changes=rest, risk=changes.assess_risk(self._viewpoint.cib, rest))
-            verified = self.select_working([shorter], goal, resource)
-            if verified:
-                return self._shorten(verified[0], goal, resource)
-        return remedy
 
     def _list_side_effects(self, trial: Trial, resource: str, interrupted: Sequence[str]) -> tuple[SideEffect, ...]:
         """Return how a trial differs from doing nothing. Of `resource` itself, only an interruption counts."""
@@ -208,17 +193,9 @@ class RepairTester:
         for change, line in zip(remedy.changes, lines, strict=True):
             steps += self._list_steps(change, line)
         trial = self._run(tuple(steps))
-        if trial.has_succeeded and self._is_as_described(remedy, trial) and goal(remedy, trial):
+        if trial.has_succeeded and goal(remedy, trial):
             return lines, trial
         return None
-
-    def _is_as_described(self, remedy: Remedy, trial: Trial) -> bool:
-        """Return whether a trial has left the location constraints that a remedy describes."""
-        before = self._viewpoint
-        after = find_viewpoint(trial.world)
-        if before is None or after is None or after.is_partitioned:  # Another partition has not seen the commands.
-            return True
-        return changes.has_described_locations(remedy.changes, before.cib, after.cib)
 
     def _choose_node(self, change: RemedyChange) -> str:
         """Return the node for a change's command, or "" if every node would do."""
@@ -248,9 +225,9 @@ class RepairTester:
 
     # -- harm --
 
-    def does_harm(self, trial: Trial) -> bool:
-        """Return whether a trial fences a healthy node, stops what should run, or makes a resource run twice."""
-        if self._fences_healthy_node(trial):
+    def does_harm(self, remedy: Remedy, trial: Trial) -> bool:
+        """Return whether a trial fences a healthy node, loses a protection, or stops or duplicates a resource."""
+        if self._fences_healthy_node(trial) or self._loses_protection(remedy, trial):
             return True
         before = find_running(self._baseline)
         after = find_running(trial.world)
@@ -262,6 +239,24 @@ class RepairTester:
             if has_more_copies and must_run_once(trial.world, name):
                 return True
         return is_website_up(self._baseline) and not is_website_up(trial.world)
+
+    def _add_warning(self, remedy: Remedy) -> Remedy:
+        return add_warning(remedy, self._viewpoint.cib) if self._viewpoint else remedy
+
+    def _is_predicted_safe(self, remedy: Remedy) -> bool:
+        """Judge a remedy that cannot be tried by the scheduler alone."""
+        view = self._viewpoint
+        return view is None or Protection(create_scheduler(view.cib, self._world)).allows(remedy)
+
+    @cached_property
+    def _protection(self) -> Protection | None:
+        return _read_protection(self._baseline)
+
+    def _loses_protection(self, remedy: Remedy, trial: Trial) -> bool:
+        after = _read_protection(trial.world)
+        if self._protection is None or after is None:
+            return False
+        return not self._protection.is_kept_in(after, remedy)
 
     def _fences_healthy_node(self, trial: Trial) -> bool:
         """Return whether a trial fences or resets a node that is online, and would otherwise be left alone."""
@@ -345,6 +340,11 @@ def collect_obstacles(explanation: Explanation) -> set[tuple[str, object, str]]:
 
 def must_run_once(world: World, name: str) -> bool:
     return any(not (leaf.in_clone or leaf.bundle or leaf.is_fence_device) for leaf in list_leaves(world, name))
+
+
+def _read_protection(world: World) -> Protection | None:
+    view = find_viewpoint(world)
+    return Protection(create_scheduler(view.cib, world)) if view else None
 
 
 def _find_last_start(trial: Trial, name: str) -> int:

@@ -236,6 +236,11 @@ class BlockerSearch:
         elif entry is not None and entry.score < 0:  # The score became negative during assignment.
             yield from self._trace_negative_scores(entry.causes, leaf, node)
 
+    def find_own_bans(self, leaf: Primitive, node: Node) -> Iterator[Cause]:
+        """Yield the causes that keep a primitive off a node, other than the resources that it must run with."""
+        terms = self.scores.get_breakdown(leaf.id, node.name).causes
+        return self._trace_negative_scores((t for t in terms if t.kind is not CauseKind.COLOCATION), leaf, node)
+
     def find_node_problems(self, node: Node) -> Iterator[Cause]:
         """Yield the reasons why a node cannot run any resource.
 
@@ -294,7 +299,7 @@ class BlockerSearch:
         if self.cluster.options.symmetric:
             return
         top = leaf.top.configured_id
-        allow = self.candidates.suggest_preference(leaf, node, score=0)
+        allow = changes.allow_node(self.cib, top, node.name)
         # A rule might allow the node after all if it reads an attribute whose real value is unknown.
         unknown = find_unknown_attribute(self.cluster, leaf, node, self.facts)
         if unknown:
@@ -412,7 +417,7 @@ class BlockerSearch:
             fields["score"] = str(cause.score)
         else:
             key = "location"
-        fixes = (changes.unmove(constraint, self.cib),)
+        fixes = () if changes.is_written_rule(constraint) else (changes.unmove(constraint, self.cib),)
         yield Cause(key, fields, removal.edit, (node.name,), fixes, elements=(constraint.id,), depth=CauseDepth.RULE)
 
     def _blame_ticket(self, id: str) -> Iterator[Cause]:
@@ -432,10 +437,9 @@ class BlockerSearch:
             is_healthy = value.lower() in ("green", "0", "")
             if name.startswith("#health") and not is_healthy:
                 edit = partial(cib_edits.override_node_attribute, node=node.name, name=name, value="green")
-                # The last suggestion turns health checks off, which is not offered as a remedy.
-                *fixes, _disable_checks = self.candidates.suggest_health_fixes(node)
+                fixes = tuple(self.candidates.suggest_health_fixes(node))
                 fields = {"name": name, "value": value}
-                yield Cause("health", fields, edit, (node.name,), tuple(fixes), elements=(name,))
+                yield Cause("health", fields, edit, (node.name,), fixes, elements=(name,))
 
     def _blame_capacity(self, owner: Resource, node: Node) -> Cause:
         """Return the cause for a node that has too little capacity left for a resource."""

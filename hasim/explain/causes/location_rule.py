@@ -46,16 +46,13 @@ def blame_attribute(
     fixes = _suggest_value(cluster, node, name, alternative)
     if value is None:
         cause = _blame_unset_attribute(cluster, constraint, name, node, edit, facts)
-        if cause.key == "attribute-unset":
-            return replace(cause, remedies=(*fixes, *cause.remedies))
-        return cause
+        return replace(cause, remedies=fixes) if cause.key == "attribute-unset" else cause
 
     fields = {"name": name, "id": constraint.id, "value": value}
     limit = _find_misordered_limit(rule, name, value)
     if limit:
         fields["limit"] = limit
-        removal = changes.remove_constraint(constraint)
-        return Cause("attribute-string", fields, edit, (node.name,), (removal,), elements=(constraint.id,))
+        return Cause("attribute-string", fields, edit, (node.name,), elements=(constraint.id,))
 
     cause = Cause("attribute", fields, edit, (node.name,), fixes, elements=(constraint.id,))
     ping_resource = None if facts.is_status_assumed else _find_ping_resource(cluster, name, node)
@@ -70,10 +67,8 @@ def _blame_ping(cause: Cause, writer: Primitive, constraint: Element, node: Node
     fields = {**cause.fields, "writer": writer.configured_id, "hosts": host_list}
     key, lost_hosts = _diagnose_ping(writer.cluster, fields["name"], fields["value"], node, host_list.split(), facts)
     fixes = cause.remedies
-    if key == "no-hosts":  # The host_list is empty.
+    if key in ("no-hosts", "reachable"):  # The host_list is empty, or the rule bans a node that is connected.
         fixes = ()
-    elif key == "reachable":  # The rule bans a node whose connectivity is fine, so the rule is at fault.
-        fixes = (changes.remove_constraint(constraint),)
     elif key in ("unreachable", "unreachable.some"):
         reconnect = changes.advise("reconnect", {"node": node.name, "hosts": " ".join(lost_hosts)}, cause.edit)
         fixes = (reconnect, *fixes)
@@ -113,11 +108,8 @@ def _blame_unset_attribute(
     if is_apart or is_writer_running:
         key = "attribute-unreported"
         details = {}
-    # Suggest removing the constraint only if no node has the attribute and no idle ping resource would set it.
-    is_orphaned = key != "attribute-unwritten" and all(name not in other.attributes for other in cluster.nodes)
-    fixes = (changes.remove_constraint(constraint),) if is_orphaned else ()
     fields = {"name": name, "id": constraint.id, **details}
-    return Cause(key, fields, edit, (node.name,), fixes, elements=(constraint.id, details.get("writer", "")))
+    return Cause(key, fields, edit, (node.name,), elements=(constraint.id, details.get("writer", "")))
 
 
 def _diagnose_ping(

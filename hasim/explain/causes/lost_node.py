@@ -126,7 +126,7 @@ class LostNodeCauseBuilder:
         yield from (changes.unmove(constraint, self.cib) for constraint in bans)
         # In an opt-in cluster, a device needs a constraint that allows it.
         if online and not bans and not self.cluster.options.symmetric:
-            yield changes.prefer_node(top, online[0], score="0", is_taken=lambda id: self.cib.by_id(id) is not None)
+            yield changes.allow_node(self.cib, top, online[0])
 
     def _suggest_node_changes(self, node: Node) -> tuple[changes.RemedyChange, ...]:
         """Suggest fencing an unclean node by hand and making it rejoin, with the more suitable one first."""

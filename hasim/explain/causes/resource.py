@@ -23,13 +23,13 @@ from hasim.explain.causes.counterfactual import CounterfactualRunner, StatePredi
 from hasim.explain.causes.ordering_cycle import find_ordering_cycle
 from hasim.explain.causes.placement import explain_placement
 from hasim.explain.evidence import EvidenceFinder
-from hasim.explain.explanation import Explanation, add_statements
+from hasim.explain.explanation import Explanation, add_statements, screen_remedies
 from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
-from hasim.explain.remedies import Remedy, RemedyChange, find_remedies
+from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.remedies.candidates import iter_lineage
-from hasim.explain.remedies.changes import adapt_changes, assess_risk, combine_edits
-from hasim.explain.remedies.remedy import prefer_safe_remedies
-from hasim.explain.remedies.search import find_side_effects
+from hasim.explain.remedies.changes import adapt_changes, assess_risk
+from hasim.explain.remedies.gate import Protection
+from hasim.explain.remedies.remedy import find_side_effects, prefer_safe_remedies
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.transition_prediction import (
     PredictedResourceRoles,
@@ -240,7 +240,7 @@ class ResourceExplainer:
         explanation = add_statements(explanation, *notes)
         explanation = replace(explanation, primitive=leaf.configured_id, nodes=tuple(self._status.state.current))
         explanation = self._compare_with_machines(explanation)
-        return add_mistakes(explanation, self._decision, leaf, self._changes_outcome)
+        return screen_remedies(add_mistakes(explanation, self._decision, leaf, self._changes_outcome), self._scheduler)
 
     def _note_simulation_limits(self) -> list[Statement]:
         """Return the notices about the agents of the resource and of the fence devices that it waits for."""
@@ -428,7 +428,7 @@ class ResourceExplainer:
         Causes are proven if removing them from a copy of the CIB solves the problem. If it does not, the causes that
         they were masking are added, and the proof is tried again.
         """
-        visible = merge_causes(self._find_suspects(BlockerSearch(self._decision, self._facts)))
+        visible = merge_causes(self.find_suspects(BlockerSearch(self._decision, self._facts)))
         if self._status.situation == "stop-blocked":  # The failed stop and the lost node form a single cause.
             state = self._runner.predict_without(visible)
             is_proven = state is not None and self._status.is_resolved(state)
@@ -455,7 +455,7 @@ class ResourceExplainer:
         if decision is None:
             return []
         known = {cause.identity for cause in suspects}
-        remaining = merge_causes(self._find_suspects(BlockerSearch(decision, self._facts)))
+        remaining = merge_causes(self.find_suspects(BlockerSearch(decision, self._facts)))
         return [cause for cause in remaining if cause.identity not in known]
 
     def _add_quorum(self, proven: list[Cause], suspects: Sequence[Cause]) -> list[Cause]:
@@ -464,7 +464,7 @@ class ResourceExplainer:
             return proven
         return select_causes(suspects, *categories.NO_QUORUM) + proven
 
-    def _find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
+    def find_suspects(self, search: BlockerSearch) -> Iterable[Cause]:
         """Yield everything that may cause the resource's problem, without proof."""
         status = self._status
         if status.situation == "stop-blocked":
@@ -546,17 +546,6 @@ class ResourceExplainer:
             placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
         return placement
 
-    def extend_to_node(self, remedy: Remedy, node: str) -> Iterator[Remedy]:
-        """Yield extended versions of a remedy that also place the resource on `node`."""
-        cib = combine_edits(remedy.changes)(self._scheduler.cib)
-        result = find_remedies(cib, self._scheduler.now, self._resource, node, zone=self._scheduler.zone)
-        if result.is_satisfied:
-            yield remedy
-        if result.remedies:
-            extension = result.remedies[0]
-            risk = remedy.risk or assess_risk(cib, extension.changes)
-            yield Remedy(remedy.changes + extension.changes, extension.effects, risk, self._lang)
-
     def correct_mistakes(self, node: str) -> Iterator[Remedy]:
         """Yield the corrections of configuration mistakes that place the resource on `node`."""
         if node in self._status.state.planned:
@@ -578,6 +567,11 @@ class ResourceExplainer:
     def is_waiting(self) -> bool:
         """Whether the resource is only waiting for a node to be fenced."""
         return self._status.situation == "waiting"
+
+    @property
+    def is_held(self) -> bool:
+        """Whether the cluster cannot act on the resource, wherever it should run."""
+        return self._status.situation in ("blocked", "stop-blocked", "waiting", "unmanaged")
 
     @property
     def has_problem(self) -> bool:
@@ -643,16 +637,10 @@ def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
     return [cause for cause in causes if cause.depth == depth]
 
 
-def suggest_corrections(cib: Cib, now: int, resource: str, node: str, *, zone: tzinfo = UTC) -> list[Remedy]:
-    """Return the corrections of configuration mistakes that would place a resource on a node."""
-    return list(ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, "en", NO_FACTS).correct_mistakes(node))
-
-
 def suggest_remedies(
     cib: Cib,
     now: int,
     resource: str,
-    node: str | None = None,
     *,
     lang: str = "en",
     facts: RuntimeFacts = NO_FACTS,
@@ -668,8 +656,6 @@ def suggest_remedies(
         Time of the decision in seconds since the epoch.
     resource : str
         Resource id.
-    node : str, optional
-        The node on which the resource should run. By default, any node.
     lang : str, default "en"
         Language of the text.
     facts : RuntimeFacts, optional
@@ -685,29 +671,19 @@ def suggest_remedies(
     Raises
     ------
     KeyError
-        If the resource or node does not exist.
+        If the resource does not exist.
 
     Examples
     --------
     >>> from hasim import Session
     >>> session = Session("tutorial")
-    >>> suggest_remedies(session.cib(), int(session.world.now), "vip", "node2")[0].commands
-    ('crm resource ban web node1',)
+    >>> session.stop("web")
+    >>> suggest_remedies(session.cib(), int(session.world.now), "vip")[0].commands
+    ('crm resource meta web set target-role Started',)
     """
-    explainer = ResourceExplainer(WhatIfScheduler(cib, now, zone), resource, lang, facts)
-    causes: list[Cause] = []
-    if explainer.has_problem:
-        causes, _ = explainer.find_causes()
-    if node is None:
-        return explainer.find_remedies(causes)
-    # First let the resource run at all, then extend each such remedy to the requested node.
-    # A pending fencing is relevant whichever node it concerns.
-    relevant = [cause for cause in causes if cause.applies_to(node) or explainer.is_waiting]
-    general = explainer.find_remedies(relevant)
-    extended = [extension for remedy in general for extension in explainer.extend_to_node(remedy, node)]
-    # Also search for changes that place it on the node directly.
-    direct = find_remedies(cib, now, resource, node, zone=zone).remedies
-    others = [replace(remedy, lang=lang) for remedy in direct]
-    remedies = (*explainer.correct_mistakes(node), *extended, *others)
-    distinct = {remedy.changes: remedy for remedy in remedies}
-    return prefer_safe_remedies(distinct.values())
+    scheduler = WhatIfScheduler(cib, now, zone)
+    explainer = ResourceExplainer(scheduler, resource, lang, facts)
+    if not explainer.has_problem:
+        return []
+    causes, _ = explainer.find_causes()
+    return Protection(scheduler).screen(explainer.find_remedies(causes))

@@ -1,10 +1,9 @@
-"""The changes that advice consists of, and a search for those that place a resource on a node of a CIB.
+"""The changes that advice consists of, and the gate that all advice must pass.
 
-This package needs only a CIB and the scheduler. ``hasim.explain.advice`` tries its results on a running cluster.
+This package needs only a CIB and the scheduler. ``hasim.explain.advice`` tries the changes on a running cluster.
 """
 
 from hasim.explain.remedies.changes import RemedyChange
 from hasim.explain.remedies.remedy import Assessment, Remedy, SideEffect
-from hasim.explain.remedies.search import RemedySearchResult, find_remedies
 
-__all__ = ["Assessment", "Remedy", "RemedyChange", "RemedySearchResult", "SideEffect", "find_remedies"]
+__all__ = ["Assessment", "Remedy", "RemedyChange", "SideEffect"]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from shlex import quote
@@ -12,66 +12,16 @@ from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.dialect import infer_dialect
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.configuration import remove_constraints
 from hasim.explain.remedies import cib_edits
 from hasim.explain.scheduling.what_if import CibEdit, compose_edits, keep_cib
 from hasim.i18n import has_message, translate
-from hasim.simulator.stack.agents.node_attributes import BUILT_IN_ATTRIBUTES
 from hasim.simulator.tools.equivalents.pcs_limits import adapt_pcs_line
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW, PCS, get_verb
 
-RANKS = (
-    "option",
-    "cleanup",
-    "colocate",
-    "repair",
-    "install",
-    "timeout",
-    "prevent",
-    "remove-cli-constraint",
-    "online",
-    "ready",
-    "default",
-    "start",
-    "manage",
-    "end-maintenance",
-    "stop-manually",
-    "disable-at-boot",
-    "end-loop",
-    "power-on",
-    "start-node",
-    "add-fence-target",
-    "restore-device",
-    "power-off",
-    "confirm-off",
-    "reconnect",
-    "join",
-    "move",
-    "ban",
-    "prefer",
-    "allow",
-    "move-force",
-    "threshold",
-    "remove-constraint",
-    "stickiness",
-    "attribute",
-    "fence-device",
-    "ticket",
-    "health",
-    "capacity",
-    "clone-max",
-    "clone-node-max",
-    "promoted-max",
-    "property",
-    "fence-again",
-)
-"""The kinds of change, least invasive first."""
-
-PREFERENCES = frozenset({"ban", "move", "prefer", "allow", "move-force"})
-"""The changes that only influence placement, not whether a resource can run."""
 CLEANUPS = ("cleanup", "repair", "install")
 """The categories of the changes that deal with a recorded failure."""
-_REMOVALS = frozenset({"remove-constraint", "remove-cli-constraint"})
-OVERRIDES = frozenset({"threshold", "remove-constraint", "stickiness", "health", "capacity", "clone-max", "property"})
+OVERRIDES = frozenset({"remove-constraint", "health", "capacity", "clone-max", "property"})
 """The categories of the changes that give up something that an administrator has configured."""
 DESTRUCTIVE = frozenset({"confirm-off", "power-off", "join.packaged", "join.sbd-header", "ticket"})
 """The changes that cut the power, erase something, or can corrupt data."""
@@ -89,7 +39,7 @@ class RemedyChange:
     Attributes
     ----------
     key : str
-        The kind of change, such as "cleanup" or "ban". Its message is ``fix.<key>``.
+        The kind of change, such as "cleanup" or "move". Its message is ``fix.<key>``.
     crm, pcs, low : str
         Equivalent command lines for crmsh, pcs, and the low-level tools; empty for a manual repair.
     edit : callable
@@ -165,16 +115,16 @@ class RemedyChange:
         return self.key.partition(".")[0]
 
     @property
+    def adds_requirement(self) -> bool:
+        """Whether the change tells the cluster what a resource needs on its node: another one, or connectivity."""
+        return self.category == "colocate" or self.key == "prevent.ping"
+
+    @property
     def target(self) -> tuple[str, ...]:
         """What the change acts on. It is equal for a cleanup and the repairs that may replace it."""
         if self.category in CLEANUPS and "resource" in self.fields:
             return "failure", self.fields["resource"]
         return self.key, *self.fields.values()
-
-    @property
-    def rank(self) -> int:
-        """The sort key that breaks ties between changes. A lower rank is less invasive."""
-        return RANKS.index(self.category)
 
 
 def list_started_nodes(changes: Iterable[RemedyChange]) -> list[str]:
@@ -185,21 +135,6 @@ def list_started_nodes(changes: Iterable[RemedyChange]) -> list[str]:
 def combine_edits(changes: Iterable[RemedyChange]) -> CibEdit:
     """Return an edit that applies these changes in order."""
     return compose_edits(*(change.edit for change in changes))
-
-
-def has_described_locations(changes: Iterable[RemedyChange], before: Cib, after: Cib) -> bool:
-    """Return whether the commands of a move, ban, or preference have left the constraints that the changes describe."""
-    relevant = [change for change in changes if change.key in PREFERENCES | _REMOVALS]
-    if not any(change.key in PREFERENCES for change in relevant):
-        return True
-    expected = combine_edits(relevant)(before)
-    return _read_locations(expected) <= _read_locations(after)
-
-
-def _read_locations(cib: Cib) -> set[tuple[object, ...]]:
-    """Return the node scores, and whether clearing the resource removes each. The IDs differ between the tools."""
-    scores = (each for each in cib.constraints.children if each.get("node"))
-    return {(each.get("rsc"), each.get("node"), each.get("score"), moves.is_clearable(each)) for each in scores}
 
 
 def adapt_changes(changes: Iterable[RemedyChange], cib: Cib) -> tuple[RemedyChange, ...]:
@@ -221,44 +156,51 @@ def remove_constraint(constraint: Element) -> RemedyChange:
     return _build(key, "remedy.delete-constraint", edit, fields, xml=write_xml_line(Element(constraint.tag, fields)))
 
 
+def is_written_rule(constraint: Element) -> bool:
+    """Return whether a constraint has a rule, other than the one that gives a move or ban its lifetime."""
+    return constraint.first("rule") is not None and not moves.is_from_move(constraint.id)
+
+
 def unmove(constraint: Element, cib: Cib) -> RemedyChange:
     """Remove a constraint. If a move or ban created it, remove all such constraints of the resource."""
     resource = constraint.get("rsc") or ""
     ids = moves.list_clearable(cib, resource)
     if constraint.id not in ids:
         return remove_constraint(constraint)
-    edit = compose_edits(*(partial(cib_edits.remove_element, id=id_) for id_ in ids))
-    change = _build("remove-cli-constraint", "resource.clear", edit, {"id": ", ".join(ids)}, target=resource)
+    return replace(clear_moves(resource, cib), key="remove-cli-constraint", fields={"id": ", ".join(ids)})
+
+
+def clear_moves(resource: str, cib: Cib) -> RemedyChange:
+    """Remove the constraints that moves and bans of a resource will have created by then."""
+
+    def edit(cib: Cib) -> Cib:
+        return remove_constraints(cib, moves.list_clearable(cib, resource))
+
+    change = _build("clear", "resource.clear", edit, {"resource": resource}, target=resource)
     # Older releases of crmsh have only unmove, which newer ones call deprecated.
     return replace(change, crm=get_verb("resource.clear").format(CRM, {"target": resource}, infer_dialect(cib)))
 
 
-def prefer_node(resource: str, node: str, score: str, is_taken: Callable[[str], bool]) -> RemedyChange:
-    """Add a location constraint with an id that is not taken."""
-    id_ = base = f"{resource}-on-{node}"
-    number = 1
-    while is_taken(id_):
-        number += 1
-        id_ = f"{base}-{number}"
-    element = cib_edits.build_location(id_, resource, node, score)
+def allow_node(cib: Cib, resource: str, node: str) -> RemedyChange:
+    """Add a location constraint with a score of 0, which allows a resource on a node of an opt-in cluster."""
+    element = cib_edits.build_location(cib_edits.find_free_id(cib, f"{resource}-on-{node}"), resource, node, "0")
     edit = partial(cib_edits.put_constraint, constraint=element)
-    fields = {"resource": resource, "node": node, "score": score}
+    fields = {"resource": resource, "node": node, "score": "0"}
     # The command templates of crm, pcs and the low-level tools each take the constraint in a different form.
-    arguments = {"id": id_, "score": score.lower(), "pair": f"{node}={score}", "xml": write_xml_line(element)}
-    return _build("allow" if score == "0" else "prefer", "remedy.location", edit, fields, target=resource, **arguments)
+    arguments = {"id": element.id, "pair": f"{node}=0", "xml": write_xml_line(element)}
+    return _build("allow", "remedy.location", edit, fields, target=resource, **arguments)
 
 
 def move(resource: str, node: str, away_from: str = "") -> RemedyChange:
-    """Move a resource. With `away_from`, also ban it from that node, as ``--force`` does."""
+    """Move a resource, and wait for it. With `away_from`, also ban it from that node, as ``--force`` does."""
     edit = partial(moves.add_move, resource=resource, node=node, away_from=[away_from] if away_from else [])
-    key, verb = ("move-force", "remedy.force") if away_from else ("move", "resource.move")
+    key, verb = ("move-force", "remedy.force") if away_from else ("move", "remedy.move")
     return _build(key, verb, edit, {"resource": resource, "node": node, "other": away_from}, target=resource)
 
 
-def ban(resource: str, node: str) -> RemedyChange:
-    """Ban a resource from a node."""
-    edit = partial(moves.add_ban, resource=resource, node=node)
-    return _build("ban", "resource.ban", edit, {"resource": resource, "node": node}, target=resource)
+def wait_for_move(resource: str, node: str) -> RemedyChange:
+    """Wait until the cluster has carried out a move that was requested earlier."""
+    return _build("wait", "remedy.wait", keep_cib, {"resource": resource, "node": node})
 
 
 _META_KEYS = {
@@ -266,8 +208,8 @@ _META_KEYS = {
     "is-managed": "manage",
     "notify": "option.notify",
     "maintenance": "end-maintenance",
-    "migration-threshold": "threshold",
-    "resource-stickiness": "stickiness",
+    "migration-threshold": "prevent.on-fail",
+    "resource-stickiness": "prevent.stickiness",
     "clone-max": "clone-max",
     "promoted-max": "promoted-max",
     "promoted-node-max": "promoted-max",
@@ -652,8 +594,7 @@ def _assess_change_risk(cib: Cib, change: RemedyChange) -> str:
     constraint = next((child for child in cib.constraints.children if child.id == change.fields["id"]), None)
     if constraint is None or not _is_protective(constraint):
         return ""
-    guards_data = constraint.tag == "rsc_ticket" or _pins_promotion(constraint)
-    return "data" if guards_data else "protection"
+    return "data" if constraint.tag == "rsc_ticket" else "protection"
 
 
 def assess_command_risk(command: str) -> str:
@@ -665,18 +606,8 @@ def assess_command_risk(command: str) -> str:
     return ""
 
 
-def _pins_promotion(constraint: Element) -> bool:
-    """Return whether a rule allows promotion on one named node only, as the one from DRBD's fence handler does."""
-    elements = list(constraint.walk())
-    is_pinned = any((item.get("attribute"), item.get("operation")) == ("#uname", "ne") for item in elements)
-    return is_pinned and any((item.get("role") or "").lower() in ("promoted", "master") for item in elements)
-
-
 def _is_protective(constraint: Element) -> bool:
-    """Return whether a constraint is mandatory, pins promotion to a node, or depends on a custom attribute."""
-    if constraint.tag == "rsc_location":
-        attributes = {element.get("attribute") for element in constraint.walk() if element.tag == "expression"}
-        return _pins_promotion(constraint) or bool(attributes - BUILT_IN_ATTRIBUTES)
+    """Return whether a constraint is a location constraint, or is mandatory."""
     if constraint.tag == "rsc_colocation":
         return abs(parse_score(constraint.get("score"))) >= INFINITY
-    return constraint.tag in ("rsc_order", "rsc_ticket")
+    return constraint.tag in ("rsc_location", "rsc_order", "rsc_ticket")

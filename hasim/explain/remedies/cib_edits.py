@@ -76,6 +76,13 @@ def set_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> Cib:
     return set_nvpair(cib, element, "meta_attributes", name, value, f"{resource}-meta_attributes")
 
 
+def remove_stickiness(cib: Cib, names: Iterable[str]) -> Cib:
+    """Set the stickiness of resources to 0."""
+    for name in names:
+        cib = set_meta_attribute(cib, name, "resource-stickiness", "0")
+    return cib
+
+
 def set_property(cib: Cib, name: str, value: str) -> Cib:
     """Set a cluster property."""
     if cib.configuration.first("crm_config") is None:
@@ -337,23 +344,3 @@ def grant_ticket(cib: Cib, ticket: str) -> Cib:
     changed = tickets.with_children([*others, granted])
     kept = [child for child in cib.status.children if child.tag != "tickets"]
     return cib.with_section(cib.status.with_children([*kept, changed]))
-
-
-def remove_idle_histories(cib: Cib) -> Cib:
-    """Remove histories that cannot affect placement: an uncloned resource with only a "not running" probe result."""
-    cloned = {element.id for top in cib.resources.all("clone", "master", "bundle") for element in top.walk()}
-
-    def is_needed(history: Element) -> bool:
-        entries = history.all("lrm_rsc_op")
-        # A probe is recorded as a monitor, and the exit status 7 means "not running".
-        is_idle = len(entries) == 1 and entries[0].get("operation") == "monitor" and entries[0].get("rc-code") == "7"
-        if not is_idle:
-            return True
-        # Keep the history of a clone instance, such as ping:0, and of a resource that is no longer configured.
-        name, _, _ = history.id.partition(":")
-        return name in cloned or cib.by_id(history.id) is None
-
-    def prune(histories: Element) -> Element:
-        return histories.with_children(child for child in histories.children if is_needed(child))
-
-    return cib.with_section(_map_descendants(cib.status, "lrm_resources", prune))

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from itertools import groupby
+from itertools import groupby, zip_longest
 
 from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange
 from hasim.i18n import format_list, has_message, translate
@@ -93,8 +93,10 @@ class Remedy:
     --------
     >>> from hasim import Session
     >>> remedy = Session("tutorial").remedies("vip", "node2")[0]
-    >>> str(remedy), remedy.effects[0].describe()
-    ('ban web from node1 until you remove the ban', 'httpd moves from node1 to node2')
+    >>> remedy.commands
+    ('crm --wait resource move web node2 force', 'crm resource clear web')
+    >>> remedy.effects[0].describe()
+    'httpd moves from node1 to node2'
     """
 
     changes: tuple[RemedyChange, ...]
@@ -128,11 +130,6 @@ class Remedy:
         """Whether the remedy cuts the power, erases something, or can corrupt data."""
         return any(change.key in DESTRUCTIVE for change in self.changes)
 
-    @property
-    def cost(self) -> tuple[bool, int, int, int]:
-        """A sort key that consists of the risk, the number of changes, the number of effects, and the total rank."""
-        return bool(self.risk), len(self.changes), len(self.effects), sum(change.rank for change in self.changes)
-
     def describe(self, lang: str) -> str:
         """Return the changes and their risk as a sentence without a final period, in the language `lang`."""
         steps = groupby(change.describe(lang, self.tools) for change in self.changes)  # Nodes can share a step.
@@ -147,10 +144,9 @@ class Remedy:
 
     def format_lines(self, lang: str) -> list[str]:
         """Return the description, the commands, and the side effects as lines in the language `lang`."""
-        lines = [*self._format_commands(self.changes)]
+        lines = [*self._format_commands(self.changes), *self.list_remarks(lang)]
         if self.afterward:
             lines += [translate("remedy.afterward", lang), *self._format_commands(self.afterward)]
-        lines += self.list_remarks(lang)
         return [f"* {self.describe(lang)}", *(f"    {line}" for line in lines)]
 
     def _format_commands(self, changes: Iterable[RemedyChange]) -> Iterator[str]:
@@ -164,6 +160,9 @@ class Remedy:
         """Return the sentences that follow the commands, in the language `lang`, such as the side effects."""
         remarks = [_describe_action(change, lang) for change in self.changes if change.key in PHYSICAL]
         remarks = list(dict.fromkeys(remarks))
+        # A node that has just returned may not have set the attributes that a rule needs, and --wait ignores that.
+        if self.commands and any(change.key in ("online", "start-node") for change in self.changes[:-1]):
+            remarks.append(translate("remedy.settle", lang))
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
             remarks.append(translate("remedy.side_effects", lang, effects=effects))
@@ -196,6 +195,21 @@ def _describe_action(change: RemedyChange, lang: str) -> str:
 
 
 def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:
-    """Return the remedies without a risk or, if there are none, all of them."""
+    """Return the remedies without a risk or, if there are none or only destructive ones, all of them."""
     candidates = list(remedies)
-    return [remedy for remedy in candidates if not remedy.risk] or candidates
+    safe = [remedy for remedy in candidates if not remedy.risk]
+    return candidates if all(remedy.is_destructive for remedy in safe) else safe
+
+
+def find_side_effects(
+    before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], ignored: set[str]
+) -> Iterator[SideEffect]:
+    """Yield the moves, starts and stops of other resources, ignoring instances that only swap nodes."""
+    for name in dict.fromkeys([*before, *after]):
+        if name not in ignored:
+            old = before.get(name, ())
+            new = after.get(name, ())
+            sources = [node for node in old if node not in new]
+            destinations = [node for node in new if node not in old]
+            for source, destination in zip_longest(sources, destinations):
+                yield SideEffect(name, source, destination)

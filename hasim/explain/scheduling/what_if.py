@@ -10,6 +10,7 @@ from hasim.core.cib import Cib, CibError
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.core.simulate.transition import simulate_transition
 
 CibEdit = Callable[[Cib], Cib]
 
@@ -31,6 +32,14 @@ def compose_edits(*edits: CibEdit) -> CibEdit:
         return cib
 
     return apply_all
+
+
+def apply_decision(decision: Decision, now: int) -> Cib:
+    """Return the CIB after a transition in which all actions succeed."""
+    cib = decision.cluster.cib
+    known = {name for leaf in decision.cluster.leaves() for name in (leaf.id, leaf.history_name) if name is not None}
+    feature_set = cib.root.get("crm_feature_set") or ""
+    return simulate_transition(cib, decision.graph, known=known, now=now, feature_set=feature_set).cib
 
 
 def count_affordable_runs(cluster: WorkingSet, work: int, minimum: int, maximum: int) -> int:

@@ -186,9 +186,10 @@ def _render_evidence(line: str, origins: StatementIndex, lang: str) -> str:
 def _render_remedy(remedy: Remedy, lang: str, tools: str) -> str:
     """Render a remedy with its description, commands, and side effects."""
     html = escape(remedy.describe(lang)) + _render_commands(remedy.changes, tools)
+    html += "".join(map(_render_footnote, remedy.list_remarks(lang)))
     if remedy.afterward:
         html += _render_footnote(translate("remedy.afterward", lang)) + _render_commands(remedy.afterward, tools)
-    return html + "".join(map(_render_footnote, remedy.list_remarks(lang)))
+    return html
 
 
 def _render_commands(changes: Iterable[RemedyChange], tools: str) -> str:

@@ -1,21 +1,18 @@
 """A widget that lists the changes that would make a resource run on a node and applies the selected one."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 from html import escape
 
 import ipywidgets as widgets
 
 from hasim.explain.advice.repairs import RepairAdvisor
-from hasim.explain.causes.resource import suggest_corrections
-from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
+from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.explain.scheduling.transition_prediction import strip_instance
 from hasim.i18n import format_list, translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.model.user_actions import UserAction, create_power_action, create_run_action
 from hasim.lab.widgets.base import PANEL_STYLE, add_classes, create_button, create_label, set_options
 from hasim.replay.log.admin_node import require_admin_node
-from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.views.palette import THEME
 
 MONO = "font-family:'DejaVu Sans Mono','Noto Sans Mono CJK JP',monospace;font-size:12.5px;overflow-wrap:anywhere"
@@ -32,7 +29,8 @@ class RemedyPicker:
         self._controller = controller
         self._lang = lang
         self._resource: str | None = None
-        self._search_result: RemedySearchResult | None = None
+        self._remedies: list[Remedy] = []
+        self._note = ""
         self._node = widgets.Dropdown(options=[], layout=widgets.Layout(width="9em", margin="2px"))
         self._remedy_number = widgets.Dropdown(options=[], layout=widgets.Layout(width="6em", margin="2px"))
         self._apply_button = create_button(translate("whatif.apply", lang), self.apply, icon="check")
@@ -60,7 +58,7 @@ class RemedyPicker:
 
     def set_resource(self, resource: str | None) -> None:
         """Set the resource, keeping the selected node."""
-        self._resource = resource
+        self._resource = strip_instance(resource) if resource else None
         nothing = (translate("whatif.no_node", self._lang), "")
         set_options(self._node, (nothing, *((name, name) for name in self._controller.session.nodes)))
         self._search()
@@ -68,18 +66,17 @@ class RemedyPicker:
     def _search(self) -> None:
         """List the changes that would make the resource run on the selected node, if there is one."""
         session = self._controller.session
-        cib = session.cib()
-        self._search_result = None
-        if cib is not None and self._resource and self._node.value:
-            now = int(session.world.now)
-            zone = get_timezone(session.world.timezone)
-            found = find_remedies(cib, now, self._resource, self._node.value, zone=zone)
-            corrections = suggest_corrections(cib, now, self._resource, self._node.value, zone=zone)
+        node = self._node.value
+        self._remedies = []
+        self._note = ""
+        if session.cib() is not None and self._resource and node:
             advisor = RepairAdvisor(session.world, session.records(), self._lang)
-            remedies = advisor.verify_placement((*corrections, *found.remedies), self._resource, self._node.value)
-            self._search_result = replace(found, remedies=tuple(remedies))
-        remedy_count = len(self._search_result.remedies) if self._search_result is not None else 0
-        set_options(self._remedy_number, tuple((str(number), number) for number in range(1, remedy_count + 1)))
+            self._remedies = advisor.suggest_placement(self._resource, node)
+            if not self._remedies:
+                key = "whatif.already_running" if advisor.is_placed(self._resource, node) else "whatif.no_solution"
+                self._note = translate(key, self._lang, resource=self._resource, node=node)
+        numbers = range(1, len(self._remedies) + 1)
+        set_options(self._remedy_number, tuple((str(number), number) for number in numbers))
         self._show()
 
     def _show(self) -> None:
@@ -88,16 +85,19 @@ class RemedyPicker:
         self._action_row.layout.display = "none" if chosen is None else None
         for button in (self._apply_button, self._branch_button):
             button.disabled = chosen is not None and chosen.is_manual
-        found, tools = self._search_result, self._controller.tools
-        page = render_remedies(found, self._remedy_number.value, self._lang, tools) if found is not None else ""
-        self._page.value = page
+        parts = [
+            _render_remedy(remedy, number, remedy is chosen, self._lang, self._controller.tools)
+            for number, remedy in enumerate(self._remedies, 1)
+        ]
+        body = "".join(parts) or escape(self._note)
+        page = f'<div class="hasim-remedies" role="status" lang="{self._lang}" style="{PANEL_STYLE}">{body}</div>'
+        self._page.value = page if body else ""
 
     def _get_selected(self) -> Remedy | None:
-        result = self._search_result
         number: int | None = self._remedy_number.value
-        if result is None or not number or number > len(result.remedies):
+        if not number or number > len(self._remedies):
             return None
-        return result.remedies[number - 1]
+        return self._remedies[number - 1]
 
     def apply(self) -> None:
         """Apply the selected remedy as one undoable step."""
@@ -108,14 +108,14 @@ class RemedyPicker:
     def apply_on_branch(self) -> None:
         """Apply the selected remedy on a new branch."""
         remedy = self._get_selected()
-        if remedy is not None and self._search_result is not None:
-            self._controller.fork_branch(self._choose_branch_name(self._search_result))
+        if remedy is not None:
+            self._controller.fork_branch(self._choose_branch_name())
             if not self._controller.outcome.error:
                 _apply_changes(self._controller, remedy.changes)
 
-    def _choose_branch_name(self, result: RemedySearchResult) -> str:
-        """Return an unused branch name for a resource and a node, adding a number if necessary."""
-        name = translate("whatif.branch", self._lang, resource=result.resource, node=result.node)
+    def _choose_branch_name(self) -> str:
+        """Return an unused branch name for the resource and the node, adding a number if necessary."""
+        name = translate("whatif.branch", self._lang, resource=self._resource, node=self._node.value)
         candidate = name
         number = 2
         while candidate in self._controller.branches.names:
@@ -141,21 +141,12 @@ def _create_action(controller: BoardController, change: RemedyChange) -> UserAct
     return create_run_action(node, change.get_command(controller.tools))
 
 
-def render_remedies(result: RemedySearchResult, chosen: int | None, lang: str, tools: str = CRM) -> str:
-    """Render the remedies, marking the selected one."""
-    numbered = enumerate(result.remedies, 1)
-    parts = [_render_remedy(remedy, number, number == chosen, lang, tools) for number, remedy in numbered]
-    parts += [f"<div>{escape(text)}</div>" for text in result.format_notes(lang)]
-    return f'<div class="hasim-remedies" role="status" lang="{lang}" style="{PANEL_STYLE}">{"".join(parts)}</div>'
-
-
 def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str, tools: str) -> str:
     """Render a numbered remedy with its risk, commands, and side effects."""
-    rows = ""
-    for change in remedy.changes:
-        command = f'<div style="{MONO}">{escape(change.get_command(tools))}</div>'
-        low_level = f'<div style="{MONO};color:{THEME.muted}">{escape(change.low)}</div>'
-        rows += f"<li>{escape(change.describe(lang))}{command}{low_level}</li>"
+    rows = "".join(_render_change(change, lang, tools) for change in remedy.changes)
+    if remedy.afterward:
+        commands = "".join(f'<div style="{MONO}">{escape(each.get_command(tools))}</div>' for each in remedy.afterward)
+        rows += f"<li>{escape(translate('remedy.afterward', lang))}{commands}</li>"
     effects = [item.describe(lang) for item in remedy.effects] or [translate("effect.none", lang)]
     side_effects = escape(translate("whatif.side_effects", lang, effects=format_list(effects, lang)))
     mark = " ◀" if chosen else ""
@@ -163,3 +154,10 @@ def _render_remedy(remedy: Remedy, number: int, chosen: bool, lang: str, tools: 
     title = f"{number}.{mark}{escape(remedy.describe_risk(lang))}"
     body = f'<b>{title}</b><ul style="margin:0">{rows}</ul><div style="color:{THEME.muted}">{side_effects}</div>'
     return f'<div class="hasim-remedy" style="{style}">{body}</div>'
+
+
+def _render_change(change: RemedyChange, lang: str, tools: str) -> str:
+    command = f'<div style="{MONO}">{escape(change.get_command(tools))}</div>'
+    is_low_level = change.low == change.get_command(tools)
+    low_level = "" if is_low_level else f'<div style="{MONO};color:{THEME.muted}">{escape(change.low)}</div>'
+    return f"<li>{escape(change.describe(lang))}{command}{low_level}</li>"

@@ -80,7 +80,7 @@ def test_groups_and_clones_are_valid_subjects() -> None:
     for name in ("a", "g", "c"):
         assert "the constraint no bans c from n2" in session.why(name).cause
         assert session.why(name, "n2").score == -1_000_000
-        assert str(session.remedies(name, "n2")[0]) == "remove the constraint no"
+        assert str(session.remedies(name, "n2")[0]).startswith("remove the constraint no (warning: ")
         assert session.remedies(name, "n1") == []
 
 

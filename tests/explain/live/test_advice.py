@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
+from hasim.explain.cluster_copy import run_scheduler
 from hasim.explain.live.subject import explain_subject
-from hasim.explain.remedies import find_remedies
+from hasim.explain.remedies.candidates import CandidateGenerator
 from tests.explain.live.test_common_mistakes import APACHE, APP, DB, STATUS_CONF, UNIT, build, run
 
 pytestmark = pytest.mark.slow
@@ -67,8 +68,18 @@ def test_fencing_is_confirmed_only_for_a_node_that_is_off() -> None:
 @pytest.mark.parametrize(("text", "is_offered"), [(APP, True), (f"{APP}{DB}clone dbs db meta promotable=true", False)])
 def test_disabling_fencing_is_suggested_only_without_shared_data(text: str, is_offered: bool) -> None:
     session = Session("two-servers", configure=f"property stonith-enabled=true\n{text}")
-    remedies = find_remedies(session.cib(), int(session.world.now), "app", "node1").remedies
-    assert [remedy.risk for remedy in remedies] == ["data"] * is_offered
+    assert [remedy.risk for remedy in session.remedies("app") if remedy.risk] == ["data"] * is_offered
+    assert not any(remedy.risk for remedy in session.remedies("app", "node1"))
+
+
+@pytest.mark.parametrize(
+    ("properties", "name"),
+    [("stonith-enabled=true", "stonith-enabled"), ("fencing-enabled=true stonith-enabled=false", "fencing-enabled")],
+)
+def test_property_is_changed_under_its_effective_name(properties: str, name: str) -> None:
+    session = Session.from_config(f"node 1: ash\nnode 2: elm\nprimitive job Dummy\nproperty {properties}\n")
+    (change,) = CandidateGenerator(run_scheduler(session.world).cluster).suggest_disabling_fencing()
+    assert change.crm == f"crm configure property {name}=false"
 
 
 @pytest.mark.exhaustive

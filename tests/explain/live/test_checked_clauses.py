@@ -6,7 +6,6 @@ import pytest
 
 from hasim import Session
 from hasim.course import load_task
-from hasim.explain.remedies.changes import assess_risk, remove_constraint
 from hasim.i18n import translate
 from hasim.importers.cib_explainer import CibExplainer
 
@@ -260,15 +259,12 @@ def test_unmanaged_and_disabled_member_is_enabled_first() -> None:
 
 
 @pytest.mark.parametrize(
-    ("ban", "risk"), [("role=Promoted -inf: {1}", ""), ("rule role=Promoted -inf: #uname ne {0}", "data")]
+    ("ban", "risks"), [("role=Promoted -inf: {1}", {"protection"}), ("rule role=Promoted -inf: #uname ne {0}", set())]
 )
-def test_only_a_pinned_promotion_is_a_safeguard_for_data(ban: str, risk: str) -> None:
-    session = build(STATEFUL.format("") + f"location l dbs {ban.format('node1', 'node2')}", "crm node standby node1")
-    cib = session.cib()
-    assert cib is not None
-    constraint = cib.by_id("l")
-    assert constraint is not None
-    assert assess_risk(cib, [remove_constraint(constraint)]) == risk
+def test_ban_of_a_promotion_is_deleted_only_with_a_warning_and_never_if_it_is_a_rule(ban: str, risks: set[str]) -> None:
+    session = build(STATEFUL.format("") + f"location l dbs {ban.format('node1', 'node2')}\nlocation k dbs -inf: node1")
+    deletions = [remedy for remedy in session.remedies("dbs") if "crm configure delete l" in remedy.commands]
+    assert {remedy.risk for remedy in deletions} == risks
 
 
 def test_parameter_is_not_completed_to_an_unrelated_one() -> None:

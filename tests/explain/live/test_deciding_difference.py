@@ -145,8 +145,11 @@ def test_first_remedy_completes_a_move_that_had_no_effect(obstacle: str) -> None
     session.run("node1", "crm resource move web node2")
     session.settle()
     assert session.running()["httpd"] == ["node1"]
-    session.run("node1", *session.why("web").remedies[0].commands)
-    session.settle()
+    remedy = session.why("web").remedies[0]
+    assert any("settle" in remark for remark in remedy.list_remarks("en")) == bool(obstacle)
+    for command in remedy.commands:
+        session.run("node1", command)
+        session.settle()
     assert session.running()["httpd"] == ["node2"]
 
 

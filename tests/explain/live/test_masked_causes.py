@@ -29,8 +29,6 @@ def build_session(*lines: str) -> Session:
 @pytest.mark.parametrize(
     ("lines", "cause"),
     [
-        ([PING, APP, RULE + "defined pingd"], "node1 and node2 can reach 192.168.0.1, but the constraint n"),
-        ([APP, RULE + "not_defined pingd"], "the node attribute pingd is not set"),
         (
             [APP.replace("app", "a"), f"{APP} --disabled", "pcs constraint order promote a then start app"],
             "a is never promoted",
@@ -54,6 +52,21 @@ def test_cause_is_first_and_its_remedy_starts_resource(lines: list[str], cause: 
     assert cause in explanation.cause
     for commands in (explanation.remedies[0].commands, explanation.remedies[0].pcs):
         assert run_lines(session.fork(), *commands).running()["app"]
+
+
+@pytest.mark.parametrize(
+    ("lines", "cause"),
+    [
+        ([PING, APP, RULE + "defined pingd"], "node1 and node2 can reach 192.168.0.1, but the constraint n"),
+        ([APP, RULE + "not_defined pingd"], "the node attribute pingd is not set"),
+    ],
+)
+def test_faulty_rule_is_named_but_not_deleted(lines: list[str], cause: str) -> None:
+    session = build_session(*lines)
+    assert cause in session.diagnose()[0].cause
+    explanation = session.why("app")
+    assert cause in explanation.cause
+    assert explanation.remedies == ()
 
 
 def test_promoted_node_max_of_zero_is_named() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim import Session
-from hasim.explain.remedies import Remedy, changes
+from hasim.explain.remedies import Remedy
 from tests.explain.live.test_remedy_trials import play, type_remedy
 
 pytestmark = pytest.mark.slow
@@ -199,10 +199,6 @@ def test_stickiness_prevents_failback(lines: list[str], fault: list[str]) -> Non
 def test_stickiness_is_not_offered_against_a_mandatory_or_requested_move(score: str, steps: list[str]) -> None:
     session = play(build(A, f"location home a {score}: node1"), steps)
     assert list_preventions(session, "a") == []
-
-
-def test_rare_changes_have_a_rank() -> None:
-    assert changes.set_meta_attribute("a", "promoted-max", "1").rank < changes.fence_again("node1").rank
 
 
 def test_preference_of_a_dependent_is_not_quoted_as_a_label() -> None:

@@ -12,8 +12,11 @@ from hypothesis import strategies as st
 from hasim.core.cib import Cib, Unsupported
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule, unpack_cluster
-from hasim.explain.remedies import find_remedies
+from hasim.explain.advice.propose_route import RouteProposer
+from hasim.explain.remedies import RemedyChange
 from hasim.explain.remedies.changes import combine_edits
+from hasim.explain.runtime_facts import NO_FACTS
+from hasim.explain.scheduling.what_if import WhatIfScheduler
 from tests.explain.remedies.oracle import simulate_placement
 from tests.support import require_program
 from tests.support.cib_strategies import NOW, ClusterFeatures, clusters, make_settings
@@ -46,6 +49,16 @@ def predict_placement(cib: Cib, now: int) -> dict[str, set[str]]:
     return placement
 
 
+def list_routes(cib: Cib, now: int, resource: str, node: str) -> list[list[RemedyChange]]:
+    """Return the steps before any clearing of each route with which hasim plans to start a resource on a node."""
+    scheduler = WhatIfScheduler(cib, now)
+    proposer = RouteProposer(scheduler, resource, node, NO_FACTS, "en")
+    routes = [] if proposer.is_satisfied else proposer.propose_routes()
+    steps = ([change for change in route.changes if change.key != "clear"] for route in routes)
+    edited = ((each, WhatIfScheduler(combine_edits(each)(cib), now)) for each in steps)
+    return [each for each, after in edited if RouteProposer(after, resource, node, NO_FACTS, "en").is_satisfied]
+
+
 def has_only_known_differences(simulator: str, path: Path) -> bool:
     """Return whether the real program, which may be older, differs only in known ways."""
     theirs, mine = query_real(simulator, path), query_simulated(path)
@@ -65,15 +78,14 @@ def test_remedies_work_on_generated_clusters(simulator: str, tmp_path: Path) -> 
         nonlocal asked, offered
         resources, nodes = list_targets(cib, NOW)
         resource, node = rng.choice(resources), rng.choice(nodes)
-        result = find_remedies(cib, NOW, resource, node)
         asked += 1
-        for remedy in result.remedies[:2]:
+        for steps in list_routes(cib, NOW, resource, node):
             offered += 1
-            there = node in simulate_placement(combine_edits(remedy.changes)(cib), path)[resource]
+            there = node in simulate_placement(combine_edits(steps)(cib), path)[resource]
             assert there or has_only_known_differences(simulator, path), (
                 resource,
                 node,
-                [change.crm for change in remedy.changes],
+                [change.crm for change in steps],
                 cib.text(),
             )
 
@@ -102,15 +114,12 @@ def test_remedies_work_on_regression_cases(tmp_path: Path) -> None:
         if not resources or not nodes:
             continue
         resource, node = rng.choice(resources), rng.choice(nodes)
-        remedies = find_remedies(cib, now, resource, node).remedies[:2]
-        for remedy in remedies:
-            placement = simulate_placement(combine_edits(remedy.changes)(cib), tmp_path / "cib.xml")
-            if placement != predict_placement(combine_edits(remedy.changes)(cib), now) and not _agrees(
-                cib, now, tmp_path
-            ):
+        for steps in list_routes(cib, now, resource, node):
+            placement = simulate_placement(combine_edits(steps)(cib), tmp_path / "cib.xml")
+            if placement != predict_placement(combine_edits(steps)(cib), now) and not _agrees(cib, now, tmp_path):
                 break
             offered += 1
-            assert node in placement[resource], (name, resource, node, [change.crm for change in remedy.changes])
+            assert node in placement[resource], (name, resource, node, [change.crm for change in steps])
     assert offered > len(names) / 2
 
 

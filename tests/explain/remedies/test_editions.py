@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from functools import cache
 
 import pytest
 
 from hasim.core.cib import Cib, Element
-from hasim.explain.advice.repairs import RepairAdvisor
-from hasim.explain.remedies import Remedy, RemedyChange, changes
+from hasim.explain.remedies import RemedyChange, changes
 from hasim.session import Session
 from tests.support.pcs_oracle import RealPcs
 
@@ -41,13 +39,11 @@ def extend_last_timeout(cib: Cib, resource: str) -> RemedyChange:
 
 CHANGES: dict[str, Callable[[Cib], RemedyChange]] = {
     "move": lambda _: changes.move("job", "elm"),
-    "move-clone": lambda _: changes.move("copies", "elm"),
     "force": lambda _: changes.move("job", "elm", "ash"),
-    "ban": lambda _: changes.ban("copies", "ash"),
     "unmove": lambda cib: changes.unmove(cib.by_id("cli-prefer-twice"), cib),
     "remove": lambda cib: changes.remove_constraint(cib.by_id("home")),
-    "prefer": lambda _: changes.prefer_node("job", "elm", "51", lambda _: False),
-    "prefer-again": lambda _: changes.prefer_node("job", "ash", "7", lambda _: False),
+    "allow": lambda cib: changes.allow_node(cib, "job", "elm"),
+    "allow-again": lambda cib: changes.allow_node(cib, "job", "ash"),
     "meta": lambda _: changes.set_meta_attribute("team", "resource-stickiness", "0"),
     "meta-clone": lambda _: changes.set_meta_attribute("copies", "clone-max", "2"),
     "meta-device": lambda _: changes.set_meta_attribute("switch", "target-role", "Started"),
@@ -119,25 +115,13 @@ def real(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RealPcs]:
 
 @pytest.mark.exhaustive(sample=6)
 @pytest.mark.differential
-@pytest.mark.parametrize("name", sorted(CHANGES.keys() - {"move-clone", "prefer-again", "default", "timeout-second"}))
+@pytest.mark.parametrize("name", sorted(CHANGES.keys() - {"allow-again", "default", "timeout-second"}))
 def test_real_pcs_makes_the_described_edit(real: RealPcs, name: str) -> None:
     cib = get_cluster("2.1").cib()
     (change,) = changes.adapt_changes([CHANGES[name](cib)], cib)
     real.begin(cib.text())
     for command in change.pcs.split(" && "):
         if "cleanup" not in command:  # It needs a running cluster.
-            result = real.run(command.removeprefix("pcs "))
+            result = real.run(command.removeprefix("pcs ").removesuffix(" --wait"))  # So does waiting.
             assert result.status == 0, result.err
     assert_edited(change, cib, result.configuration)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("tool", ["crm", "pcs"])
-@pytest.mark.parametrize(
-    ("name", "line"), [("force", "crm_resource -M -r job -N elm"), ("move", "pcs constraint location job prefers elm")]
-)
-def test_command_that_works_in_another_way_is_not_offered(name: str, line: str, tool: str) -> None:
-    session = get_cluster("2.1")
-    remedy = Remedy((replace(CHANGES[name](session.cib()), **{tool: line}),))
-    (verified,) = RepairAdvisor(session.world, (), "en").verify_placement([remedy], "job", "elm")
-    assert line not in (*verified.commands, *verified.pcs)

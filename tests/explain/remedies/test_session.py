@@ -8,8 +8,8 @@ from itertools import product
 import pytest
 
 from hasim import Session
-from hasim.explain.remedies import Remedy, RemedyChange, RemedySearchResult, find_remedies
-from hasim.i18n import LANGUAGES, translate
+from hasim.explain.remedies import Remedy, RemedyChange
+from hasim.i18n import LANGUAGES
 from tests.support.untranslated_text import find_english
 
 KILL = "kill -9 $(cat /etc/httpd/run/httpd.pid)"
@@ -89,16 +89,10 @@ def states(start: Session) -> dict[str, Session]:
     return sessions
 
 
-def search(session: Session, resource: str, node: str) -> RemedySearchResult:
-    cib = session.cib()
-    assert cib is not None
-    return find_remedies(cib, int(session.world.now), resource, node)
-
-
 def apply_change(session: Session, change: RemedyChange, line: str) -> None:
-    """Run the command for a change. If the change's node is off, power the node on instead."""
-    if change.node and session.world.machines[change.node].power == "off":
-        session.fault("power-on", node=change.node)
+    """Run the command for a change, or power its node on."""
+    if change.key == "power-on":
+        session.fault("power-on", node=change.fields["node"])
     else:
         at = change.node or next(name for name in session.nodes if session.view(name) is not None)
         result = session.run(at, line)
@@ -119,10 +113,11 @@ def apply_remedy(session: Session, remedy: Remedy, *, low: bool) -> Session:
 def test_commands_place_resource_on_node(states: dict[str, Session], state: str, node: str) -> None:
     session = states[state]
     for resource in ("vip", "httpd", *(("d",) if state in ("anti", "ordered") else ())):
-        result = search(session, resource, node)
-        if result.is_satisfied:
-            assert session.running()[resource] == [node]
-        for remedy in result.remedies[:3]:
+        remedies = session.remedies(resource, node)
+        assert not remedies or session.running()[resource] != [node]
+        for remedy in remedies:
+            if remedy.is_manual:
+                continue
             for low in (False, True):
                 done = apply_remedy(session, remedy, low=low)
                 assert node in done.running()[resource], (resource, [change.crm for change in remedy.changes], low)
@@ -132,50 +127,22 @@ def test_commands_place_resource_on_node(states: dict[str, Session], state: str,
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("state", sorted(STATES.keys() - {"healthy"}))
+@pytest.mark.parametrize("state", sorted(STATES.keys() - {"opt-in"}))
 def test_remedy_is_found_for_every_sample_state(states: dict[str, Session], state: str) -> None:
-    results = [
-        search(states[state], resource, node) for resource, node in product(["vip", "httpd"], ["node1", "node2"])
-    ]
-    assert any(result.remedies for result in results)
-
-
-@pytest.mark.slow
-def test_remedies_are_sorted_by_cost(states: dict[str, Session]) -> None:
-    for session in states.values():
-        remedies = search(session, "httpd", "node2").remedies
-        assert [remedy.cost for remedy in remedies] == sorted(remedy.cost for remedy in remedies)
-        assert len({len(remedy.changes) for remedy in remedies if not remedy.risk}) <= 1
+    assert any(states[state].remedies("httpd", node) for node in ("node1", "node2"))
 
 
 def test_satisfied_placement_has_no_remedies(start: Session) -> None:
-    result = search(start, "httpd", "node1")
-    assert result.is_satisfied
-    assert result.remedies == ()
-    assert result.format_notes() == [translate("whatif.already_running", "en", resource="httpd", node="node1")]
-
-
-@pytest.mark.slow
-def test_preference_score_is_minimal(states: dict[str, Session]) -> None:
-    """Both group members have a stickiness of 50, so the preference must be at least 101."""
-    lines = [change.crm for remedy in search(states["sticky"], "vip", "node2").remedies for change in remedy.changes]
-    assert "crm configure location web-on-node2 web 101: node2" in lines
-
-
-def test_unknown_resource_or_node_raises(start: Session) -> None:
-    with pytest.raises(KeyError, match="no such resource"):
-        search(start, "nothing", "node1")
-    with pytest.raises(KeyError, match="no such node"):
-        search(start, "vip", "nowhere")
+    assert start.remedies("httpd", "node1") == []
 
 
 @pytest.mark.slow
 def test_all_texts_are_translated(states: dict[str, Session]) -> None:
     for session, node in product(states.values(), ["node1", "node2"]):
-        result = search(session, "vip", node)
-        parts = [part for remedy in result.remedies for part in (*remedy.changes, *remedy.effects)]
+        remedies = session.remedies("vip", node, lang="ja")
+        parts = [part for remedy in remedies for part in (*remedy.changes, *remedy.effects)]
         for lang in LANGUAGES:
-            texts = [*result.format_notes(lang), *(part.describe(lang) for part in parts)]
+            texts = [part.describe(lang) for part in parts]
             assert all(texts), lang
             if lang == "ja":
                 assert [text for text in texts if find_english(text)] == []

@@ -236,15 +236,16 @@ def test_panel_keeps_subject_until_selection_changes(failed_over: Session) -> No
 
 def test_picker_warns_about_a_risk_and_runs_the_commands_of_the_edition(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HASIM_TOOLS", "pcs")
-    session = Session("two-servers", configure="property stonith-enabled=true\nprimitive app ocf:pacemaker:Dummy")
+    lines = ["property stonith-enabled=false", "primitive app ocf:pacemaker:Dummy", "location no app -inf: node1"]
+    session = Session("two-servers", configure="\n".join(lines))
     board = Board(session, autosave=False)
     board.why("app")
     view = board.view.panels.open("why")._remedies
     view._node.value = "node1"
-    assert "warning: this disables a safeguard against data corruption" in view._page.value
+    assert "warning: this disables a configured safeguard" in view._page.value
     assert "crm configure" not in view._page.value
     view.apply()
-    assert "pcs property set stonith-enabled=false" in [step.input.to_json().get("run") for step in session.history]
+    assert "pcs constraint delete no" in [step.input.to_json().get("run") for step in session.history]
 
 
 @pytest.mark.parametrize("may_reveal", [True, False])
