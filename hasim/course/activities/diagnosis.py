@@ -302,7 +302,7 @@ class AttemptDiagnoser:
     def _describe_resource(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
         # These statements say that the resource runs on other nodes than the cluster believes.
-        stray_copies = tuple(item for item in finding.statements if item.key == "actual_state.elsewhere")
+        stray_copies = tuple(item for item in finding.statements if item.key.startswith("actual_state.elsewhere"))
         is_requested = finding.cause_keys <= categories.REQUESTED  # Such as target-role or standby.
         is_intended = is_requested and not finding.symptom and not stray_copies
         if finding.situation == "blocked" and "stop-unfenced" in finding.cause_keys:

@@ -27,6 +27,7 @@ from hasim.explain.cause import (
 )
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.preference import deprioritize_redundant_bans, explain_absence
+from hasim.explain.causes.promotion import verify_promotion
 from hasim.explain.explanation import Explanation
 from hasim.explain.remedies.candidates import find_ordering_id
 from hasim.explain.scheduling.reason_text import describe_reason
@@ -174,7 +175,8 @@ def explain_placement(
         reasons = failures[:1]
 
     # A restart gets a single reason: a current failure, or else the root of the restart chain.
-    restart_reason = _explain_first_restart(search, instances, lang)
+    # The restart of the remaining instances does not explain why another one leaves its node.
+    restart_reason = "" if leaf.in_clone and state.old_nodes else explain_first_restart(search, instances, lang)
     restarts = bool(restart_reason) or recovers
     has_current_failure = failures and subject.failed
     if restart_reason and not has_current_failure:
@@ -207,7 +209,7 @@ def _can_omit_failures(leaf: Primitive, causes: list[Cause]) -> bool:
     return bool(causes)
 
 
-def _explain_first_restart(search: BlockerSearch, instances: list[Primitive], lang: str) -> str:
+def explain_first_restart(search: BlockerSearch, instances: list[Primitive], lang: str) -> str:
     """Describe the restart of the first instance that has one, or return ""."""
     for instance in instances:
         restart = explain_restart(search, instance, lang)
@@ -247,7 +249,9 @@ def _describe_change(
     if situation == "instance.leaves" and unclean.issuperset(change.nodes):
         situation = "instance.leaves.unclean"  # Only fencing ends it there, and that may fail.
     reasons = [reason for reason in change.reasons if reason]
-    if not reasons:
+    if not reasons and situation == "promotes":
+        reasons = [translate("placement_reason.unexplained", lang)]
+    elif not reasons:
         key = "placement_reason.clone" if len(state.planned) > 1 else "placement_reason.single_node"
         reasons = [translate(key, lang)]
     clauses = (reason.describe(lang) if isinstance(reason, Cause) else reason for reason in reasons)
@@ -269,7 +273,7 @@ def _explain_other_nodes(
     # A remote connection cannot run on the node that it connects.
     nodes = [node for node in search.cluster.nodes if node.connection is not leaf]
     others = [node for node in nodes if node.name not in state.planned][:MAX_OTHER_NODES]
-    absences = _explain_absences(search, leaf, others, lang)
+    absences = _explain_absences(scheduler, search, leaf, others, lang)
     causes = deprioritize_redundant_bans(scheduler, search, leaf, _sort_by_relevance(absences, state), lang)
     clauses = []
     # For a promotable clone, add why the other instances are not promoted.
@@ -277,7 +281,8 @@ def _explain_other_nodes(
     instance = search.find_instance(leaf, promoted[0]) if promoted else None
     if instance:
         rivals = [node for node in nodes if node.name in state.planned and node not in promoted]
-        causes += _explain_absences(search, instance, rivals, lang, promoted=True)
+        rivals.sort(key=lambda node: state.current.get(node.name) is not Role.PROMOTED)  # The old primary comes first.
+        causes += _explain_absences(scheduler, search, instance, rivals, lang, promoted=True)
         if instance.role is Role.PROMOTED:
             names = format_list([node.name for node in promoted], lang)
             clauses.append(translate("placement_reason.promoted", lang, nodes=names))
@@ -302,12 +307,20 @@ def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:
 
 
 def _explain_absences(
-    search: BlockerSearch, leaf: Primitive, nodes: list[Node], lang: str, *, promoted: bool = False
+    scheduler: WhatIfScheduler,
+    search: BlockerSearch,
+    leaf: Primitive,
+    nodes: list[Node],
+    lang: str,
+    *,
+    promoted: bool = False,
 ) -> list[Cause]:
     """Return the merged reasons why a primitive does not run, or is not promoted, on the nodes."""
     causes = []
     for node in nodes:
-        causes += explain_absence(search, leaf, node, lang, promoted=promoted)
+        found = explain_absence(search, leaf, node, lang, promoted=promoted)
+        follows_promotion = any(link.key == "with-promoted" for cause in found for link in cause.links)
+        causes += verify_promotion(scheduler, search, found, node) if promoted or follows_promotion else found
     return merge_causes(causes)
 
 

@@ -15,10 +15,11 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import CauseKind, ScoreCause
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, join_clauses, merge_causes
+from hasim.explain.cause import Cause, CauseDepth, join_clauses, merge_causes, select_causes
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.candidates import find_constraint
+from hasim.explain.scheduling.transition_prediction import select_instances
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import translate
@@ -75,11 +76,11 @@ def explain_absence(
 def deprioritize_redundant_bans(
     scheduler: WhatIfScheduler, search: BlockerSearch, leaf: Primitive, causes: list[Cause], lang: str
 ) -> list[Cause]:
-    """Move the leading bans to the end if the primitive would be on the same node without them.
+    """Move the leading bans to the end if the primitive would be on the same nodes without them.
 
     The bans are removed one after another, and the test ends at the first one that matters or cannot be tested.
     """
-    if leaf.in_clone or not leaf.assigned:
+    if not leaf.assigned:
         return list(causes)
     # A ban that drove the resource off a node has had its effect, even if stickiness would now keep it away.
     used_nodes = _find_used_nodes(search.cluster, leaf)
@@ -95,8 +96,7 @@ def deprioritize_redundant_bans(
         leaf_without_bans = decision.cluster.resource(leaf.id)
         if not isinstance(leaf_without_bans, Primitive):
             break
-        stays = leaf_without_bans.assigned is not None and leaf_without_bans.assigned.id == leaf.assigned.id
-        if not stays:
+        if _read_hosts(decision.cluster, leaf) != _read_hosts(search.cluster, leaf):
             break
         node = next(node for node in decision.cluster.nodes if node.name in ban.nodes)
         causes_without_bans += explain_absence(BlockerSearch(decision, search.facts), leaf_without_bans, node, lang)
@@ -105,12 +105,20 @@ def deprioritize_redundant_bans(
     # If all causes were redundant bans, lead with the preference that decides without them.
     if not leading and causes_without_bans and causes_without_bans[0].key == "preferred":
         leading = [replace(causes_without_bans[0], key="preferred-anyway")]
+    elif not leading:  # A clone may have no instance to spare.
+        leading = select_causes(causes_without_bans, "limit")[:1]
     return [*leading, *redundant]
+
+
+def _read_hosts(cluster: WorkingSet, leaf: Primitive) -> set[str]:
+    """Return the nodes to which the instances of a primitive are assigned."""
+    return {each.assigned.name for each in select_instances(cluster, leaf.configured_id) if each.assigned}
 
 
 def _find_used_nodes(cluster: WorkingSet, leaf: Primitive) -> set[str]:
     """Return the nodes on which a primitive has had an operation other than a monitor."""
-    histories = (history for history in cluster.histories if history.resource is leaf)
+    instances = select_instances(cluster, leaf.configured_id)
+    histories = (history for history in cluster.histories if history.resource in instances)
     return {history.node.name for history in histories for entry in history.operations if entry.operation != "monitor"}
 
 

@@ -15,14 +15,21 @@ from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_nodes, merge_by_kind
-from hasim.explain.causes.placement import select_deciding
+from hasim.explain.causes.blockers import BlockerSearch
+from hasim.explain.causes.placement import explain_first_restart, select_deciding
 from hasim.explain.causes.resource import ResourceExplainer
 from hasim.explain.explanation import RESTART_SITUATIONS, Explanation, describe_links
 from hasim.explain.live.history import STOP_OUTCOMES, describe_fencing_reason, to_epoch
 from hasim.explain.live.wording import Clause, ReactionWriter
 from hasim.explain.remedies.cib_edits import set_meta_attribute
 from hasim.explain.runtime_facts import NO_FACTS, create_scheduler, is_running, unpack_now
-from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
+from hasim.explain.scheduling.transition_prediction import (
+    TransitionPrediction,
+    is_active_on,
+    resolve_primitives,
+    select_instances,
+    strip_instance,
+)
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
@@ -219,6 +226,13 @@ class DeciderFinder(ReactionWriter):
 
     def _list_scheduler_deciders(self, episode: Episode, outcome: Outcome, hosts: Sequence[str]) -> list[Clause]:
         """Return the reasons that the scheduler had for an outcome. `hosts` are the resource's previous nodes."""
+        if outcome.kind == "restarted" and self._is_clone(outcome):  # Other instances may start or stop meanwhile.
+            search = BlockerSearch(self._restore_scheduler(outcome).schedule(explain=True))
+            instances = select_instances(search.cluster, outcome.resource)
+            local = [instance for instance in instances if is_active_on([instance], outcome.node)]
+            reason = explain_first_restart(search, local, self.lang)
+            if reason:
+                return [Clause(reason)]
         past = self._explain_decision(outcome)
         if past.situation in RESTART_SITUATIONS:
             return [Clause(past.fields["reason"])]

@@ -20,7 +20,7 @@ from hasim.explain.live.deciders import DeciderFinder, find_previous_hosts
 from hasim.explain.live.history import describe_fencing_reason, find_last_placement, format_time
 from hasim.explain.live.triggers import describe_trigger
 from hasim.explain.live.wording import Clause
-from hasim.explain.remedies.cib_edits import set_meta_attribute
+from hasim.explain.remedies.cib_edits import remove_stickiness
 from hasim.explain.runtime_facts import create_scheduler, is_running, unpack_now
 from hasim.explain.scheduling.transition_prediction import TransitionPrediction, resolve_primitives, strip_instance
 from hasim.explain.situations import Situation
@@ -95,6 +95,12 @@ def _select_instance_outcome(outcomes: Sequence[Outcome], ran: Sequence[str], ru
     return None
 
 
+def _find_restart(episode: Episode, name: str, running: Sequence[str]) -> Outcome | None:
+    """Return the last restart of a primitive in an episode, on one of the nodes `running`."""
+    restarts = [each for each in episode.outcomes if (each.resource, each.kind) == (name, "restarted")]
+    return next((each for each in reversed(restarts) if each.node in running), None)
+
+
 def _was_active(episode: Episode, name: str) -> bool:
     """Return whether a primitive ran at the beginning of an episode, or the cluster tried to start it."""
     starts = (each for each in episode.select(records.OperationStartRecord) if each.operation == "start")
@@ -127,11 +133,12 @@ class ReactionExplainer(DeciderFinder):
         if has_undetected_problem and outcome.kind != "stopped":
             return None  # That problem matters more than the placement.
 
+        if is_clone:
+            return self._explain_instance(episode, outcome, running)
+
         # Give the reasons at that time, and replace them if they are out of date.
         clauses = self._list_deciders(episode, outcome)
         outdated = self._describe_outdated_constraint(outcome, clauses)
-        if is_clone:
-            return None if outdated else self._describe_outcome(episode, outcome, clauses)
         clauses = [self._update_failures(clause) for clause in clauses]
         later_reasons = self._list_later_reasons(present, episode, outcome)
         is_tie_outdated = any(clause.is_tie for clause in clauses) and _is_held_by_constraint(present)
@@ -142,6 +149,18 @@ class ReactionExplainer(DeciderFinder):
         elif outdated:
             clauses = [outdated]
         return self._describe_outcome(episode, outcome, clauses)
+
+    def _explain_instance(self, episode: Episode, outcome: Outcome, running: Sequence[str]) -> Reaction | None:
+        """Explain an outcome of a clone that now runs on the nodes `running`, unless its reason is out of date."""
+        clauses = self._list_deciders(episode, outcome)
+        restart = _find_restart(episode, outcome.resource, running)
+        if outcome.kind == "stopped" and not clauses and restart:
+            # The trigger accounts for the stop, but not for the interruption on the healthy nodes.
+            outcome = restart
+            clauses = self._list_deciders(episode, outcome)
+        if self._describe_outdated_constraint(outcome, clauses):
+            return None
+        return self._describe_outcome(episode, outcome, [self._update_failures(clause) for clause in clauses])
 
     def _update_reasons(self, outcome: Outcome, original: Sequence[Clause], later: Sequence[Clause]) -> list[Clause]:
         """Replace the original reasons for a placement with the later reasons why the resource stays there."""
@@ -230,8 +249,7 @@ class ReactionExplainer(DeciderFinder):
         if cib is None or "sticky" not in present.cause_keys or "resource-stickiness" not in named:
             return False
         names = {leaf.configured_id for leaf in unpack_now(cib, self.world).leaves() if not leaf.in_clone}
-        edits = [partial(set_meta_attribute, resource=name, name="resource-stickiness", value="0") for name in names]
-        decision = create_scheduler(cib, self.world).schedule(*edits)
+        decision = create_scheduler(cib, self.world).schedule(partial(remove_stickiness, names=sorted(names)))
         return tuple(TransitionPrediction(decision).get_state(present.primitive).planned) == present.nodes
 
     def _find_ineffective_move(self, present: Explanation) -> Effect | None:

@@ -38,12 +38,13 @@ from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
 from hasim.explain.remedies import Remedy
-from hasim.explain.scheduling.transition_prediction import resolve_primitives
+from hasim.explain.scheduling.transition_prediction import count_expected_instances, resolve_primitives
 from hasim.explain.scheduling.what_if import keep_cib
 from hasim.explain.statement import ACTUAL_STATE, GROUP_STATE, HIDDEN_CAUSE, NOTE, WARNING, Statement
 from hasim.replay.history.episodes import Fencing
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
+from hasim.simulator.stack.status.service_availability import find_services
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
 
@@ -158,9 +159,23 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
     if _would_be_fenced(context, actual_nodes):
         statement = replace(statement, key="actual_state.unfenced")
         explanation = replace(explanation, event_settings=("stonith-enabled",))
+    primaries = _find_excess_primaries(context, explanation.primitive)
+    if primaries:
+        statement = Statement(ACTUAL_STATE, f"{statement.key}.promoted", {"nodes": primaries})
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
     return add_statements(explanation, statement)
+
+
+def _find_excess_primaries(context: Context, name: str) -> list[str]:
+    """Return the nodes on which a primitive is actually promoted, if there are more than its clone allows."""
+    _, allowed = count_expected_instances(context.cluster, resolve_primitives(context.cluster, name))
+    if not allowed:
+        return []
+    parts = [part for service in find_services(context.world) for part in service.parts if part.id == name]
+    machines = [machine for machine in context.world.machines.values() if machine.on]
+    nodes = [machine.name for machine in machines if any(part.is_promoted(machine) for part in parts)]
+    return nodes if len(nodes) > allowed else []
 
 
 def _would_be_fenced(context: Context, nodes: Sequence[str]) -> bool:
