@@ -176,7 +176,8 @@ class RepairAdvisor:
         if not self._world.network.is_connected(view.node, outsider):
             prevention = find_split_brain_prevention(self._world, name, outsider)
             steps = filter(None, [self._proposer.propose_reconnecting([outsider], view), prevention])
-            return [Remedy(tuple(steps), lang=self._lang)]
+            remedy = Remedy(tuple(steps), lang=self._lang)
+            return [remedy] if self._tester.can_reconnect(remedy) else []
 
         def runs_once(_: Remedy, trial: Trial) -> bool:
             return len(find_running(trial.world).get(name, ())) == 1

@@ -114,10 +114,18 @@ class RepairTester:
 
     def try_reconnecting(self, explanation: Explanation, remedy: Remedy) -> list[Remedy]:
         """Return a remedy that only repairs the network, with its assessment, if that solves an explained problem."""
-        trial = run_trial(repair_network(self._world), steps=[])
-        if not self.is_solved(explanation, remedy, trial) or self._fences_healthy_node(trial):
+        trial = self._reconnected
+        if not self.is_solved(explanation, remedy, trial) or not self.can_reconnect(remedy):
             return []
         return [replace(remedy, assessment=assess_trial(self._run(()), trial, explanation.primitive, self._lang))]
+
+    def can_reconnect(self, remedy: Remedy) -> bool:
+        """Return whether the repair of the network, with which a remedy starts, does no harm."""
+        return not self.does_harm(remedy, self._reconnected)
+
+    @cached_property
+    def _reconnected(self) -> Trial:
+        return run_trial(repair_network(self._world), steps=[])
 
     def is_needless_cleanup(self, remedy: Remedy, name: str) -> bool:
         """Return whether a remedy only cleans up a primitive that starts in the same place, and as soon, without it."""

@@ -26,6 +26,7 @@ pytestmark = pytest.mark.slow
 DEMOS = {name: table for lesson in compiled.LESSONS for name, table in lesson.demos.items()}
 STORIES = ["README", "first-lesson", *DEMOS]
 OBSERVED_SECONDS = 120
+RECHECK_SECONDS = 900
 Story = Iterator[Session]
 """A session at its start, and after each fault or command."""
 
@@ -207,9 +208,11 @@ def list_losses(start: Session, changed: Session) -> list[object]:
 
     (old_bans, old_rules), (new_bans, new_rules) = read(start), read(changed)
     losses: list[object] = [*(new_bans - old_bans), *(old_rules - new_rules)]
+    members = {node for node, state in start.view().nodes.items() if state not in ("offline", "unclean")}
     for name, nodes in start.running().items():
         leaves = list_leaves(start.world, name)
-        needed = len(nodes) if leaves and leaves[0].in_clone else min(len(nodes), 1)
+        # An instance on a node that is cut off stops with the fencing of that node.
+        needed = len(members.intersection(nodes)) if leaves and leaves[0].in_clone else min(len(nodes), 1)
         if len(changed.running()[name]) < needed:
             losses.append(name)
     return losses
@@ -241,8 +244,8 @@ def test_ways_to_each_node_keep_the_protection(name: str, record_property: Calla
                     continue
                 applied_count += 1
                 lost = get_failovers(start) - get_failovers(changed)
-                if lost:  # After a cleanup, it takes more failures to reach the threshold.
-                    lost -= find_failovers(changed, 3 * OBSERVED_SECONDS)
+                if lost:  # Without fencing, the cluster takes over from a lost remote node only at the next recheck.
+                    lost -= find_failovers(changed, RECHECK_SECONDS + 3 * OBSERVED_SECONDS)
                 is_route = (
                     node
                     and not offer.is_manual
