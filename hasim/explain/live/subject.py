@@ -161,7 +161,9 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
         explanation = replace(explanation, event_settings=("stonith-enabled",))
     primaries = _find_excess_primaries(context, explanation.primitive)
     if primaries:
-        statement = Statement(ACTUAL_STATE, f"{statement.key}.promoted", {"nodes": primaries})
+        is_unfenced = statement.key == "actual_state.unfenced"
+        key = "actual_state.unfenced.promoted" if is_unfenced else "actual_state.elsewhere.promoted"
+        statement = Statement(ACTUAL_STATE, key, {"nodes": primaries})
     if situation == "stopped":
         explanation = replace(explanation, situation="stopped.reported")
     return add_statements(explanation, statement)
