@@ -37,7 +37,8 @@ def list_targets(cib: Cib, now: int) -> tuple[list[str], list[str]]:
     """Return the configured primitives outside bundles, and the cluster nodes."""
     cluster = unpack_cluster(cib, now)
     primitives = {leaf.configured_id for leaf in cluster.leaves() if not leaf.removed and leaf.bundle is None}
-    return sorted(primitives), [node.name for node in cluster.nodes if not node.is_remote]
+    configured = [name for name in primitives if cib.by_id(name) is not None]  # A guest's connection is implicit.
+    return sorted(configured), [node.name for node in cluster.nodes if not node.is_remote]
 
 
 def predict_placement(cib: Cib, now: int) -> dict[str, set[str]]:
