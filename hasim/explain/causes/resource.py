@@ -496,7 +496,8 @@ class ResourceExplainer:
             remedies = self._verify_combinations(_combine_first_changes(causes))
         if not remedies:  # Try all changes at once.
             remedies = self._verify_combinations([changes])
-        return sorted(prefer_safe_remedies(remedies), key=lambda remedy: remedy.is_destructive)
+        offered = prefer_safe_remedies(remedies, self._scheduler.cib)
+        return sorted(offered, key=lambda remedy: (remedy.is_destructive, bool(remedy.risk)))
 
     def _enable_first(self, remedies: list[Remedy]) -> list[Remedy]:
         """Return remedies that first enable a disabled resource, which would stop as soon as it is managed again."""
@@ -666,7 +667,7 @@ def suggest_remedies(
     Returns
     -------
     list of Remedy
-        Most advisable first. Remedies that disable a safeguard are included only if there are no others.
+        Most advisable first. Remedies that disable a safeguard carry a warning.
 
     Raises
     ------

@@ -6,7 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby, zip_longest
 
-from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange
+from hasim.core.cib import Cib
+from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange, assess_risk
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
@@ -194,11 +195,15 @@ def _describe_action(change: RemedyChange, lang: str) -> str:
     return translate("remedy.physical.click", lang, target=target, label=label, call=change.fields["call"])
 
 
-def prefer_safe_remedies(remedies: Iterable[Remedy]) -> list[Remedy]:
-    """Return the remedies without a risk or, if there are none or only destructive ones, all of them."""
+def prefer_safe_remedies(remedies: Iterable[Remedy], cib: Cib) -> list[Remedy]:
+    """Return the remedies that risk at most a location constraint or, if there are none, all of them."""
     candidates = list(remedies)
-    safe = [remedy for remedy in candidates if not remedy.risk]
-    return candidates if all(remedy.is_destructive for remedy in safe) else safe
+    locations = {constraint.id for constraint in cib.constraints.all("rsc_location")}
+
+    def is_safe(remedy: Remedy) -> bool:
+        return not assess_risk(cib, (change for change in remedy.changes if change.fields.get("id") not in locations))
+
+    return [remedy for remedy in candidates if is_safe(remedy)] or candidates
 
 
 def find_side_effects(

@@ -52,3 +52,10 @@ def test_deleting_a_written_location_always_has_a_warning() -> None:
     document = cib(primitive("a"), '<rsc_location id="no" rsc="a" node="n1" score="-5"/>', nodes=["n1"])
     (remedy,) = CibExplainer(document).why("a").remedies
     assert (remedy.commands, remedy.risk) == (("crm configure delete no",), "protection")
+
+
+def test_deleting_a_written_ban_comes_after_a_safe_fix() -> None:
+    ban = '<rsc_location id="no" rsc="a" node="n1" score="-INFINITY"/>'
+    remedies = CibExplainer(cib(primitive("a"), ban, offline=["n2"])).why("a").remedies
+    kinds = [(remedy.changes[0].key, remedy.risk) for remedy in remedies]
+    assert kinds == [("start-node", ""), ("remove-constraint", "protection")]
