@@ -216,7 +216,7 @@ class BlockChart(LaneChart):
         self.has_counts = any(block.needs_fail_counts for block in blocks)
         self._reactions = list_reactions(blocks, timeline.start, self.boundaries) if self.has_columns else []
         self.longest_downtime = max((reaction.downtime for reaction in self._reactions), default=0)
-        self.highest_counts = {block.service: _find_highest_count(block) for block in blocks}
+        self.highest_counts = {block.service: block.highest_count for block in blocks}
         self.rows: list[_BlockRows] = []
         self.heights = RowHeights()
         self.label_lines = _MAX_LABEL_LINES if not ax.axison else 0
@@ -290,7 +290,7 @@ class BlockChart(LaneChart):
     def _list_symbol_key(self) -> list[KeyEntry]:
         """Return an entry for each symbol that has no word under it, with the lengths of the waits."""
         if not self.has_columns:
-            return self.count_symbols(self.steps)
+            return self.count_symbols(self.steps) if self.list_symbol_rows(self.steps) else []
         lengths: dict[str, list[str]] = {}
         for x, lines in self.format_columns().items():
             label = self.labels[x - 1]
@@ -324,11 +324,12 @@ class BlockChart(LaneChart):
             block, bars = self.convert(original)
             outages += bars
             lanes += block.lanes
-            counted += filter(self._shows_count, original.lanes)
+            counted += filter(self._shows_count, block.lanes)
         is_named = len(self.all_blocks) > 1
         duplicated = {block.name if is_named else "": block.duplicated.current for block in self.blocks}
         entries += self.list_outage_key(outages, duplicated)
-        return entries + self.list_lane_key(lanes), self.list_count_key(counted)
+        entries += self.list_lane_key(lanes, has_conflict=any(outage.state == "conflict" for outage in outages))
+        return entries, self.list_count_key(counted)
 
     @cached_property
     def _tall_strips(self) -> set[str]:
@@ -556,12 +557,3 @@ def fit_charts(
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:
     return sorted(entries, key=lambda entry: _KEY_ORDER.index(entry.gid))
-
-
-def _find_highest_count(block: ServiceBlock) -> int:
-    """Return the highest finite fail count or threshold. A lane without a threshold has room for three failures."""
-    values = [1]
-    for lane in block.lanes:
-        values += [count for count in lane.fail_count.values if count < INFINITY]
-        values += [threshold or 3 for threshold in lane.threshold.values]
-    return max(values)

@@ -21,6 +21,8 @@ from hasim.views.timeline_series import LANE_STATES
 
 _TWO_LINES_EM: Final = 1.85
 _NUMBER_GAP_EM: Final = 0.2
+_ZERO_GAP_EM: Final = 0.45
+"""The additional gap before a count of 0, without which 1 and 0 would read as 10."""
 _BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
@@ -97,12 +99,17 @@ class LaneChart(TimeChart):
             return mix_colors(self.palette.error, self.background, 0.27)
         return mix_colors(self.palette.warning, self.background, 0.38)
 
-    def list_lane_key(self, lanes: Sequence[Lane]) -> list[KeyEntry]:
-        """Return an entry for each visible role, and for each look of the visible states of the nodes."""
+    def list_lane_key(self, lanes: Sequence[Lane], *, has_conflict: bool) -> list[KeyEntry]:
+        """Return an entry for each visible role, and for each look of the visible states of the nodes.
+
+        `has_conflict` is whether the key explains a strip's split brain, which also covers the bars below it.
+        """
         visible = set()
         for lane in lanes:
             periods = [*lane.role.list_periods(), *lane.state.list_periods()]
             visible |= {value for start, end, value in periods if self.scale.overlaps(start, end)}
+        if has_conflict:
+            visible -= {"duplicate", "overpromoted"}
         entries = []
         for role in ("running", "promoted", "unpromoted", "workers", "duplicate", "overpromoted"):
             if role in visible:
@@ -123,14 +130,15 @@ class LaneChart(TimeChart):
 
     def list_count_key(self, lanes: Sequence[Lane]) -> list[KeyEntry]:
         """Return the entries for the fail counts and their thresholds, which the lanes also give in numbers."""
+        bars = [bar for lane in lanes for bar in lane.list_count_bars() if self.scale.overlaps(bar.start, bar.end)]
+        visible = {bar.value for bar in bars}
         entries = []
-        if any(lane.has_failed for lane in lanes):
-            box = Box(SWATCH, self._get_count_fill(is_at_threshold=False))
-            entries.append(KeyEntry(translate("plot.fail_count", self.lang), (box,)))
-        if any(lane.is_at_threshold(time) for lane in lanes for time, _ in lane.fail_count.changes):
-            box = Box(SWATCH, self._get_count_fill(is_at_threshold=True))
-            entries.append(KeyEntry(translate("plot.at_threshold", self.lang), (box,)))
-        elif any(any(lane.threshold.values) for lane in lanes):
+        for is_at_threshold, message in ((False, "plot.fail_count"), (True, "plot.at_threshold")):
+            if is_at_threshold in visible:
+                box = Box(SWATCH, self._get_count_fill(is_at_threshold=is_at_threshold))
+                entries.append(KeyEntry(translate(message, self.lang), (box,)))
+        thresholds = (period for lane in lanes for period in lane.threshold.list_periods() if period.value)
+        if True not in visible and any(self.scale.overlaps(start, end) for start, end, _ in thresholds):
             line = Rule((0, 0), (0, 0), self.palette.error, is_dashed=True)
             entries.append(KeyEntry(translate("plot.threshold_line", self.lang), (line,)))
         return entries
@@ -161,13 +169,10 @@ class LaneChart(TimeChart):
                 ends = (self.scale.locate(start), y), (self.full_scale.locate(end), y)
                 scene.marks.append(Rule(*ends, self.palette.error, is_dashed=True, gid=f"threshold:{threshold}"))
 
-        # A bar is divided where the threshold changed, which may change its color.
-        starts = [-inf, *sorted({*lane.fail_count.times, *lane.threshold.times})]
-        for start, end in zip(starts, [*starts[1:], inf], strict=True):
-            count = lane.fail_count.get(start)
-            rect = self.locate_bar(start, end, row.locate(count, highest), row.floor)
-            if count and rect:
-                fill = self._get_count_fill(is_at_threshold=lane.is_at_threshold(start))
+        for start, end, is_at_threshold in lane.list_count_bars():
+            rect = self.locate_bar(start, end, row.locate(lane.fail_count.get(start), highest), row.floor)
+            if rect:
+                fill = self._get_count_fill(is_at_threshold=is_at_threshold)
                 scene.marks.append(Box(rect, fill, zorder=1.6, gid=f"failcount:{lane.node}"))
 
     def add_numbers(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
@@ -185,6 +190,7 @@ class LaneChart(TimeChart):
                 # The number stays in the column of its step, and right of the step's symbol.
                 column = floor(max(start, self.scale.left) + 0.5)
                 left = max(locate(start) + _NUMBER_GAP_EM, locate(column - 0.5) + SYMBOL_EM + PADDING_EM)
+                left = max(left, free_x + (0 if count else _ZERO_GAP_EM))
                 left = max(min(left, locate(column + 0.5) - width - 0.05), free_x)
                 is_exceeded = end < column + 0.5 and lane.fail_count.get(end) > count
                 if is_exceeded and left + width > locate(end):

@@ -273,7 +273,7 @@ class TimeChart:
         states = {self._classify_outage(each) for each in outages if self.scale.overlaps(each.start, each.end)}
         texts = {state: translate(f"plot.{state}", self.lang) for state in sorted(states, reverse=True)}
         parts = [f"{name} {format_duration(each, self.lang)}".strip() for name, each in duplicated.items() if each]
-        if parts:
+        if parts and "conflict" in texts:
             texts["conflict"] = translate("plot.conflict_total", self.lang, parts=join_with_commas(parts, self.lang))
         entries = []
         for state, text in texts.items():

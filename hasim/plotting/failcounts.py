@@ -50,7 +50,7 @@ from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.cluster import ClusterView
-from hasim.views.timeline_blocks import ServiceBlock, build_blocks
+from hasim.views.timeline_blocks import ServiceBlock, build_blocks, build_board_blocks, list_board_steps, locate_moments
 from hasim.views.timeline_columns import OTHER_SYMBOL, StepLabel, merge_repeats
 from hasim.views.timeline_series import Moment
 
@@ -190,9 +190,9 @@ def _read_since(session: Replay, start: float) -> Timeline:
 
 def build_recent_blocks(session: Replay, selected: str) -> tuple[ServiceBlock, ...]:
     """Return the blocks of the services that the last steps affected."""
-    (steps,) = merge_repeats(_read_since(session, inf).steps)
+    (steps,) = merge_repeats(list_board_steps(_read_since(session, inf), selected))
     since = steps[-MAX_PAGE_STEPS].time if len(steps) > MAX_PAGE_STEPS else -inf
-    return build_blocks(_read_since(session, since), selected=selected, since=since)
+    return build_board_blocks(_read_since(session, since), selected, since)
 
 
 def plot_recent_failcounts(
@@ -215,8 +215,8 @@ def plot_recent_failcounts(
     """
     ax.set_axis_off()
     recent = _read_since(session, inf)
-    (steps,) = merge_repeats(recent.steps)
-    times = _locate_moments(moments, blocks, recent)
+    (steps,) = merge_repeats(list_board_steps(recent, selected))
+    times = locate_moments(moments, blocks, recent)
     begun_counts = [bisect_right(steps, time, key=lambda step: step.time) for time in times]
 
     marks: list[list[Mark]] = [[] for _ in times]
@@ -249,12 +249,6 @@ def plot_recent_failcounts(
     _show_title_of_each_moment(ax, _place_title(ax, latest_title, indent), titles)
     finish_axes(ax, latest_title, describe_failcounts(latest.timeline, lang, latest.all_blocks, latest.steps))
     return pages
-
-
-def _locate_moments(moments: Sequence[Moment], blocks: Sequence[ServiceBlock], timeline: Timeline) -> list[float]:
-    """Return the seconds of each moment, or only those of the present if there are none."""
-    changes = sorted({time for block in blocks for time in block.list_changes()})
-    return [min(moment.locate(changes, timeline.actions), timeline.end) for moment in moments] or [timeline.end]
 
 
 class _Page(NamedTuple):
@@ -317,7 +311,7 @@ class _Pager:
         start = steps[first].time if first else -inf
         end = steps[stop].time - _MILLISECOND / 2 if number else inf
         timeline = _read_since(self.session, start)
-        blocks = build_blocks(timeline, selected=self.selected, since=start, until=end)
+        blocks = build_board_blocks(timeline, self.selected, start, end)
         shown = [block.crop(start, end) for block in blocks]
         column = measure_column(label_columns(steps[first:stop], timeline.nodes, lang))
         margin = max(margin, measure_margin(shown, lang))

@@ -98,12 +98,16 @@ class _HistoryChart(TimeChart):
         has_strip = spare_height > 5 and any(client.status.values)
 
         downtime, duplicated = (series.current for series in accumulate_downtime(self.timeline, client))
-        entries = self.count_symbols(steps)
-        if has_strip:
-            entries += self.list_outage_key(outages, {"": duplicated})
-        key = self.wrap_key(entries) if legend and spare_height > 2 else []
+        entries = self.list_outage_key(outages, {"": duplicated}) if has_strip else []
+        has_key = legend and spare_height > 2
+        key = self.wrap_key(self.count_symbols(steps) + entries) if has_key else []
+        symbol_rows = self.list_symbol_rows(steps)
+        strip_height = _STRIP_EM + PADDING_EM if has_strip else 0
+        if not symbol_rows or (len(key) + len(symbol_rows)) * LINE_HEIGHT + strip_height > spare_height:
+            symbol_rows = []
+            key = self.wrap_key(entries) if has_key else []
         scene.marks += self.list_key_marks(key, top=0)
-        top = rows_top = len(key) * LINE_HEIGHT + 0.2
+        top = len(key) * LINE_HEIGHT + 0.2
         if has_strip:
             y = top + _STRIP_EM / 2
             name = shorten_text(name_strip(client.service, self.lang), _MAX_NAME_EM, SMALL_FONT_SCALE)
@@ -111,13 +115,9 @@ class _HistoryChart(TimeChart):
             self.add_strip(scene, client, outages, top, top + _STRIP_EM)
             total = format_total(downtime, self.lang)
             scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
-            rows_top += _STRIP_EM + PADDING_EM
 
-        symbol_rows = self.list_symbol_rows(steps)
-        if len(symbol_rows) * LINE_HEIGHT > spare_height - rows_top:
-            symbol_rows = []
         bottom = self.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM
-        self._add_rows(scene, rows, rows_top, bottom)
+        self._add_rows(scene, rows, top + strip_height, bottom)
         self.add_symbol_rows(scene, steps, symbol_rows, top, bottom)
         return scene.marks
 

@@ -30,6 +30,7 @@ from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
 from hasim.simulator.stack.sbd.inquisitor import predict_reset
 from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.simulator.stack.status.cluster_status import ClusterStatus, get_current_cib
+from hasim.simulator.stack.status.fencing_status import is_retry, list_current_operations
 
 _MIN_FENCE_DELAY_MS: Final = 500
 """The minimum wait in milliseconds that counts as a fencing delay. Shorter waits are caused by a busy device."""
@@ -343,57 +344,9 @@ def _list_relevant_observers(sim: Simulation, reports: Mapping[str, ClusterStatu
 
 def _collect_fencing(sim: Simulation, reports: Mapping[str, ClusterStatus]) -> Iterator[FencingView]:
     """Yield at most one fencing operation for each target: one in progress, or one that explains its state."""
-    seen_targets: set[str] = set()
-    shown_targets: set[str] = set()
-    for node, report in reports.items():
-        fencer = sim.stacks[node].fencer
-        corosync = sim.stacks[node].corosync
-        if not fencer or not corosync:
-            continue
-        for operation in fencer.history():  # Pending operations come first, and then the newest.
-            target = operation.target
-            if operation.action == "on" or target in shown_targets:
-                continue
-            # Only the first operation against a target counts, except that another node's history must not hide a
-            # request that this node is still working on.
-            is_own_request = not operation.ended and operation.owner == node
-            if target in seen_targets and not is_own_request:
-                continue
-            seen_targets.add(target)
-            if not operation.ended or _explains_target_state(sim, operation, report.nodes.get(target, "")):
-                shown_targets.add(target)
-                yield _describe_fencing(sim, operation)
-
-
-def _explains_target_state(sim: Simulation, operation: FenceOperation, state: str) -> bool:
-    """Return whether a completed fencing operation still explains the state of its target.
-
-    `state` is the reported state of the target. A failed fencing explains why it is still UNCLEAN, and a successful one
-    why it is absent.
-    """
-    if operation.phase is FencePhase.FAILED:
-        return state == "unclean"
-    if operation.target not in sim.machines or state not in ("offline", "unclean"):
-        return False
-    # A target that has rejoined and left again is absent for another reason.
-    return not _has_rejoined(sim, operation)
-
-
-def _has_rejoined(sim: Simulation, operation: FenceOperation) -> bool:
-    """Return whether the target of a completed fencing operation has joined the cluster since."""
-    # Every other node is asked, because the one that requested the fencing forgets its peers when it goes down.
-    witnesses = (stack.corosync for node, stack in sim.stacks.items() if node != operation.target)
-    peers = (corosync.seen.get(operation.target) for corosync in witnesses if corosync)
-    return any(peer.joined_at > operation.completed for peer in peers if peer)
-
-
-def _is_retry(sim: Simulation, operation: FenceOperation) -> bool:
-    """Return whether the previous operation against the same target failed, and the target has not rejoined."""
-    fencer = sim.stacks[operation.owner].fencer
-    if fencer is None:
-        return False
-    previous = next((each for each in fencer.history(operation.target) if each.ended), None)
-    return previous is not None and previous.phase is FencePhase.FAILED and not _has_rejoined(sim, previous)
+    states = {node: report.nodes for node, report in reports.items()}
+    for operation in list_current_operations(sim, states):
+        yield _describe_fencing(sim, operation)
 
 
 def _describe_fencing(sim: Simulation, operation: FenceOperation) -> FencingView:
@@ -450,7 +403,7 @@ def _describe_pending_fencing(sim: Simulation, operation: FenceOperation, origin
         method="device",
         device=attempt.device,
         countdown=delay,
-        is_retry=_is_retry(sim, operation),
+        is_retry=is_retry(sim, operation),
     )
 
 

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Sequence
+from itertools import pairwise
 from math import inf
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
-from hasim.replay.history.timeline import WEBSITE, BanInterval, PlacementInterval, Timeline
+from hasim.replay.history.timeline import WEBSITE, BanInterval, OutageInterval, PlacementInterval, Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.views.cluster import ClusterView
 from hasim.views.timeline_series import (
     LOST_STATES,
     ClientSeries,
+    Moment,
+    Period,
     StepSeries,
     build_client_series,
     build_roles,
@@ -26,6 +28,7 @@ from hasim.views.timeline_series import (
 )
 
 _MILLISECOND, _COMMAND_SECONDS = 0.001, 1
+_SMALL_CLUSTER_NODES: Final = 3
 _BLANK: Final = StepSeries.from_changes("", [])
 
 
@@ -54,6 +57,12 @@ class Lane(NamedTuple):
     def is_at_threshold(self, time: float = inf) -> bool:
         """Return whether the fail count bans the primitive from the node at a time, by default the last."""
         return self.fail_count.get(time) >= (self.threshold.get(time) or INFINITY)
+
+    def list_count_bars(self) -> list[Period[bool]]:
+        """Return the periods of each fail count above zero, and whether it was at the threshold, which can change."""
+        times = [-inf, *sorted({*self.fail_count.times, *self.threshold.times}), inf]
+        periods = [(start, end) for start, end in pairwise(times) if self.fail_count.get(start)]
+        return [Period(start, end, self.is_at_threshold(start)) for start, end in periods]
 
     def list_changes(self) -> list[float]:
         """Return the times at which anything in the lane changes, in no particular order."""
@@ -123,6 +132,15 @@ class ServiceBlock(NamedTuple):
             return True
         has_lost_node = any(state in LOST_STATES for lane in self.lanes for state in lane.state.values)
         return any(lane.threshold.current for lane in self.lanes) and not has_lost_node
+
+    @property
+    def highest_count(self) -> int:
+        """The highest finite fail count or threshold. A lane without a threshold has room for three failures."""
+        values = [1]
+        for lane in self.lanes:
+            values += [count for count in lane.fail_count.values if count < INFINITY]
+            values += [threshold or 3 for threshold in lane.threshold.values]
+        return max(values)
 
     def includes(self, resource: str) -> bool:
         """Return whether a resource is the service or one of its primitives."""
@@ -215,6 +233,23 @@ def list_affected_services(
     return sorted(names - {""}) or [""]  # "" stands for the block of a cluster without resources.
 
 
+def build_board_blocks(timeline: Timeline, selected: str, since: float, until: float = inf) -> tuple[ServiceBlock, ...]:
+    """Return the blocks of a page of the Board, on which a fence device has one only while it is selected."""
+    services = set(list_affected_services(timeline, selected, since, until)) - timeline.fence_devices
+    services |= _find_selected_devices(timeline, selected)
+    return build_blocks(timeline, sorted(services) or [""], selected=selected, since=since, until=until)
+
+
+def list_board_steps(timeline: Timeline, selected: str) -> tuple[TimelineStep, ...]:
+    """Return the steps for the blocks of `build_board_blocks`."""
+    return timeline.steps if _find_selected_devices(timeline, selected) else timeline.steps_without_devices
+
+
+def _find_selected_devices(timeline: Timeline, selected: str) -> frozenset[str]:
+    configuration = timeline.configuration
+    return configuration.fence_devices.intersection(configuration.members.get(selected, ()))
+
+
 def _select_steps(timeline: Timeline, since: float, until: float) -> list[TimelineStep]:
     return [step for step in timeline.steps if since <= step.time <= until]
 
@@ -229,14 +264,14 @@ def build_blocks(
 ) -> tuple[ServiceBlock, ...]:
     """Return the blocks of some resources in the order of the configuration, with those that have clients first.
 
-    `resources` defaults to `list_affected_services`. A single block has a lane for every node, and several have lanes
-    where they ran, failed, were banned or were acted on between `since` and `until` seconds. The lanes of a group show
-    the `selected` member, or else the one that stopped most often.
+    `resources` defaults to `list_affected_services`. A single block has a lane for every node, and so has the only
+    service of a small cluster. Other blocks have lanes where they ran, failed, were banned or were acted on between
+    `since` and `until` seconds. For the member that the lanes of a group show, see `_rank_primitives`.
     """
     resources = resources or list_affected_services(timeline, selected, since, until)
     members = _group_by_service(timeline, resources)
     failures = _find_failures(timeline, since, until)
-    ranking = _rank_primitives(timeline, {name for name, _ in failures}, selected, since)
+    ranking = _rank_primitives(timeline, selected)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
     rows: list[PlacementInterval | BanInterval] = [*timeline.placement, *timeline.bans]
     used = failures | {(row.resource, row.node) for row in rows if timeline.resolve_end(row.end) >= since}
@@ -253,11 +288,12 @@ def build_blocks(
         primitive, *others = ranked_members or [""]  # A cluster without resources still has a lane for each node.
         concerned = unplaced | _find_concerned_nodes(steps, {service, *members[service]})
         unplaced = set()  # The first block has taken them.
+        has_every_node = is_single or _is_only_service_of_small_cluster(timeline, service)
         lanes = []
         for node, state in states.items():
             # The other members have a lane only where they failed.
             names = [name for name in others if (name, node) in failures]
-            if is_single or node in concerned or (primitive, node) in used:
+            if has_every_node or node in concerned or (primitive, node) in used:
                 names.append(primitive)
             lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
 
@@ -270,6 +306,16 @@ def build_blocks(
         block = ServiceBlock(service, all_members, primitive, client, downtime, duplicated, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
+
+
+def _is_only_service_of_small_cluster(timeline: Timeline, service: str) -> bool:
+    return timeline.services == (service,) and len(timeline.nodes) <= _SMALL_CLUSTER_NODES
+
+
+def locate_moments(moments: Sequence[Moment], blocks: Sequence[ServiceBlock], timeline: Timeline) -> list[float]:
+    """Return the seconds of each moment, or only those of the present if there are none."""
+    changes = sorted({time for block in blocks for time in block.list_changes()})
+    return [min(moment.locate(changes, timeline.actions), timeline.end) for moment in moments] or [timeline.end]
 
 
 def _find_concerned_nodes(steps: Sequence[TimelineStep], resources: set[str]) -> set[str]:
@@ -296,24 +342,23 @@ def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[st
 
 def accumulate_downtime(timeline: Timeline, client: ClientSeries) -> tuple[StepSeries[float], StepSeries[float]]:
     """Return the running totals of a strip in seconds. See `ServiceBlock.downtime` and `ServiceBlock.duplicated`."""
-    outages = [(outage.start, outage.end) for outage in client.list_outages()]
-    conflicts = [(each.start, each.end) for each in client.split_outages(timeline.start) if each.state == "conflict"]
     resource = timeline.configuration.website if client.service == WEBSITE else client.service
+    # These are the rows of `Session.downtime`.
+    outages = timeline.select_outages([resource])
+    conflicts = timeline.select_multiple_active([resource])
     return (
         _accumulate_periods(timeline, outages, timeline.earlier_downtime.get(resource, 0)),
         _accumulate_periods(timeline, conflicts, timeline.earlier_duplicated.get(resource, 0)),
     )
 
 
-def _accumulate_periods(
-    timeline: Timeline, periods: Sequence[tuple[float, float]], initial: float
-) -> StepSeries[float]:
+def _accumulate_periods(timeline: Timeline, outages: Sequence[OutageInterval], initial: float) -> StepSeries[float]:
     total = initial
     changes = []
-    for start, end in periods:
-        until = min(end, timeline.end)
-        total += until - max(start, timeline.start)
-        changes.append((until, round(total, 3)))
+    for outage in outages:
+        end = timeline.resolve_end(outage.end)
+        total += end - outage.start
+        changes.append((end, round(total, 3)))
     return StepSeries.from_changes(initial, changes)
 
 
@@ -323,11 +368,17 @@ def _find_failures(timeline: Timeline, since: float, until: float) -> set[tuple[
     return {pair for pair, row in latest.items() if row.fail_count or row.time >= since}
 
 
-def _rank_primitives(timeline: Timeline, failed: Collection[str], selected: str, since: float) -> list[str]:
-    """Return all primitives: the selected one first, then by their number of stops, with ties going to failed ones."""
-    stops = Counter(row.resource for row in timeline.placement if row.end is not None and row.end >= since)
-    names = dict.fromkeys([*list_by_importance(timeline), *timeline.primitives])
-    return sorted(names, key=lambda name: (name != selected, -stops[name], name not in failed))
+def _rank_primitives(timeline: Timeline, selected: str) -> list[str]:
+    """Return all primitives in an order that is the same on every page.
+
+    The selected one comes first, followed by those that have failed, from the last. The next are those that ran
+    whenever their service did: a website's server, and the members that a service has had from its beginning.
+    """
+    servers = {part.id for part in timeline.configuration.parts if part.is_web_server}
+    late = timeline.late_members - servers
+    by_importance = sorted(list_by_importance(timeline), key=lambda name: name in late)
+    names = dict.fromkeys([selected, *timeline.failed_primitives, *by_importance, *timeline.primitives])
+    return [name for name in names if name in timeline.primitives]
 
 
 def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[str]) -> Lane:

@@ -13,14 +13,14 @@ from typing import Final, Generic, NamedTuple, Self, TypeVar
 from hasim.i18n import has_message, translate
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
-from hasim.replay.history.timeline import WEBSITE, Timeline
+from hasim.replay.history.timeline import WEBSITE, NodeStateInterval, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 from hasim.views.states import NODE_STATES, StateStyle
 
 LANE_STATES: Final = {**NODE_STATES, "unfenced": StateStyle("plot.unfenced", "error", "solid")}
 """The states of a node in the timeline."""
-LOST_STATES: Final = ("off", "offline", "unfenced", "fenced", "inquorate", "split")
+LOST_STATES: Final = ("off", "offline", "unclean", "unfenced", "fenced", "inquorate", "split")
 """The states of a node that is down or cut off."""
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
@@ -148,10 +148,6 @@ class ClientSeries(NamedTuple):
         states = StepSeries.from_changes("", [(time, self.get_state(time)) for time in times if time >= since])
         periods = [period for period in states.list_periods() if period.value in ("down", "conflict")]
         return [Outage(start, end, state, ((max(start, origin), end),)) for start, end, state in periods]
-
-    def list_outages(self) -> list[Period[str]]:
-        """Return the periods in which the service was down."""
-        return [period for period in self.status.list_periods() if period.value == "down"]
 
 
 class PlacementSegment(NamedTuple):
@@ -323,55 +319,46 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
 
 
 def build_states(timeline: Timeline, node: str) -> StepSeries[str]:
-    """Return the states of a node: those of `NodeStateReader.read`, or "fenced" until it rejoins the cluster.
-
-    A lost node is "unfenced" from the first failure to fence it.
-    """
-    rows = [(row.state, row.start, row.end) for row in timeline.node_states if row.node == node]
+    """Return the states of a node, which are the keys of `LANE_STATES`. See `NodeStateReader`."""
+    periods = _combine_states(timeline, node).list_periods()
     fence_times = [event.time for event in timeline.fencings if event.node == node]
-    failure_times = [event.time for event in timeline.failed_fencings if event.node == node]
     action_times = {action.time for action in timeline.actions}
     changes: list[tuple[float, str]] = []
-    recorded = StepSeries.from_intervals(rows, timeline.start, default="off")
-    shown_state = ""
-    for period in recorded.list_periods():
-        new_changes = _list_state_changes(period, shown_state, fence_times, action_times)
-        if new_changes:
-            until = next((time for time, state in new_changes if state == "fenced"), period.end)
-            failures = [time for time in failure_times if period.start < time < until]
-            if failures and period.value in LOST_STATES:
-                new_changes = sorted([*new_changes, (failures[0], "unfenced")], key=itemgetter(0))
-            changes += new_changes
-            _, shown_state = changes[-1]
+    shown = ""
+    for period in periods:
+        start, end, state = period
+        is_transient = end - start < _TRANSIENT_SECONDS and not _contains_any(period, action_times)
+        is_rejoining = is_transient and shown in ("offline", "fenced") and state != "fenced"
+        if state == "off" and is_transient and _contains_any(period, fence_times):
+            shown = "fenced"  # The node is off only because fencing is resetting it.
+        elif not is_rejoining:  # The brief states on the way back into the cluster are not shown.
+            shown = state
+        changes.append((start, shown))
+        for time in fence_times:
+            if start <= time < end and shown != "fenced":  # The node keeps running, so only the moment is shown.
+                changes += [(time, "fenced"), (min(time + 0.001, end), shown)]
     _, initial = changes[0]
     return StepSeries.from_changes(initial, changes[1:])
 
 
-def _list_state_changes(
-    period: Period[str], previous: str, fence_times: Sequence[float], action_times: Collection[float]
-) -> list[tuple[float, str]]:
-    """Return the changes to show for a period in one state, given the state that is shown before it."""
-    start, end, state = period
-    is_absent = state in ("off", "offline")
-    is_transient = end - start < _TRANSIENT_SECONDS and not _contains_any(period, action_times)
-    is_rejoining = is_transient and previous in ("offline", "fenced")
+def _combine_states(timeline: Timeline, node: str) -> StepSeries[str]:
+    """Return the states of a node, with what the cluster knows about its fencing in place of its own state."""
 
-    # The change at the start of the period.
-    changes = []
-    if state == "off" and is_transient and _contains_any(period, fence_times):
-        changes.append((start, "fenced"))  # The node is off only because fencing is resetting it.
-    elif previous == "fenced" and is_absent:
-        return []  # The node has not rejoined.
-    elif not is_rejoining:  # The brief states on the way back into the cluster are not shown.
-        changes.append((start, state))
+    def build_series(rows: Iterable[NodeStateInterval], default: str) -> StepSeries[str]:
+        intervals = [(row.state, row.start, row.end) for row in rows if row.node == node]
+        return StepSeries.from_intervals(intervals, timeline.start, default)
 
-    # The fencings during the period.
-    for time in fence_times:
-        if start <= time < end:
-            changes.append((time, "fenced"))
-            if not is_absent:  # The node keeps running, so the fencing is shown for a millisecond only.
-                changes.append((min(time + 0.001, end), state))
-    return changes
+    own = build_series(timeline.node_states, default="off")
+    fencing = build_series(timeline.fencing_states, default="")
+
+    def find_state(time: float) -> str:
+        state = own.get(time)
+        if fencing.get(time) == "fenced" and state not in ("off", "offline"):
+            return state  # It runs the cluster software again, or has never stopped.
+        return fencing.get(time) or state
+
+    times = sorted({*own.times, *fencing.times})
+    return StepSeries.from_changes(find_state(-inf), [(time, find_state(time)) for time in times])
 
 
 def _contains_any(period: Period[str], times: Iterable[float]) -> bool:

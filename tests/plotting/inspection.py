@@ -13,6 +13,7 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.text import Text
 
+from hasim.i18n import translate
 from hasim.views.states import RESOURCE_STATES
 from hasim.views.timeline_columns import OTHER_SYMBOL
 from hasim.views.timeline_series import LANE_STATES
@@ -68,14 +69,21 @@ def read_columns(ax: Axes) -> list[list[str]]:
     return list(columns.values())
 
 
-def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
-    """Yield what the Board's timeline draws without a word in its key, and whether the key is too long."""
-    key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
+def _find_unlabeled_shapes(ax: Axes, key: list[str], lang: str) -> Iterator[str]:
     shapes = {str(patch.get_gid()).removeprefix("current-") for patch in ax.patches}
     for kind, styles in (("state", LANE_STATES), ("role", RESOURCE_STATES)):
         for value in {gid.partition("=")[2] for gid in shapes if gid.startswith(f"{kind}:")}:
-            if styles[value].format_word(lang) not in " ".join(key):
+            word = styles[value].format_word(lang)
+            if value in ("duplicate", "overpromoted") and "outage:conflict" in shapes:
+                word = translate("plot.conflict", lang)  # A split brain has one entry.
+            if word not in " ".join(key):
                 yield f"the {kind} {value} has no label"
+
+
+def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
+    """Yield what the Board's timeline draws without a word in its key, and whether the key is too long."""
+    key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
+    yield from _find_unlabeled_shapes(ax, key, lang)
     columns = read_columns(ax)
     for first_line, *_ in columns:
         is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.

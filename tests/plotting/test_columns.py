@@ -124,7 +124,7 @@ def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
         texts[:0] = [column["text"] for column in page["columns"]]
         if not earlier:
             break
-    assert [text.split()[1] for text in texts] == [format_verb("kill", lang), "cleanup"] * 21
+    assert [text.split()[1] for text in texts] == [format_verb("kill", lang), format_verb("cleanup", lang)] * 21
 
 
 @pytest.mark.parametrize(

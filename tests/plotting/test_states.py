@@ -151,7 +151,7 @@ def test_split_brain_is_downtime() -> None:
 
 
 @pytest.mark.parametrize("later_kills", [0, 40])
-def test_total_names_a_split_brain_on_an_earlier_page(later_kills: int) -> None:
+def test_key_names_a_split_brain_only_on_its_page(later_kills: int) -> None:
     session = Session.from_config(
         "property stonith-enabled=false\nprimitive web ocf:pacemaker:Dummy op monitor interval=10s"
     )
@@ -163,7 +163,8 @@ def test_total_names_a_split_brain_on_an_earlier_page(later_kills: int) -> None:
         session.cleanup("web")
     downtime = session.replay.timeline().measure_downtime(["web"])
     _, timeline = plot_board(session)
-    assert f"on two nodes ({format_duration(downtime.split_brain, 'en')})" in read_labels(timeline, "key")
+    entries = [text for text in read_labels(timeline, "key") if "two nodes" in text or "multiple active" in text]
+    assert entries == ([] if later_kills else [f"on two nodes ({format_duration(downtime.split_brain, 'en')})"])
 
 
 def test_split_brain_is_told_apart_from_an_outage() -> None:

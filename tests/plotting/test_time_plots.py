@@ -338,17 +338,17 @@ def test_small_figure_shows_changed_and_failed_resources() -> None:
     for name in "bcd":
         session.run("node1", f"crm resource stop {name}")
         session.wait(5)
-    assert sorted(read_labels(session.plot.history(figsize=(6, 1.1)), "name")) == ["a", "d"]
+    assert sorted(read_labels(session.plot.history(figsize=(6, 0.9)), "name")) == ["a", "d"]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("count", "symbol_count"), [(3, 3), (50, 0)])
-def test_close_steps_have_their_own_symbols_or_are_all_counted(count: int, symbol_count: int) -> None:
+def test_close_steps_have_their_own_symbols_and_a_key_or_neither(count: int, symbol_count: int) -> None:
     steps = tuple(TimelineStep(300 + index, "cleanup") for index in range(count))
     ax = plot_history(Timeline(1, 505, primitives=("vip",), steps=steps))
     assert find_defects(ax.figure) == []
     assert read_labels(ax, "symbol") == ["✓"] * symbol_count
-    assert read_labels(ax, "verb") == [f"✓ cleanup ×{count}"]
+    assert read_labels(ax, "verb") == ([f"✓ cleanup ×{count}"] if symbol_count else [])
 
 
 def test_history_and_timeline_describe_service_alike() -> None:

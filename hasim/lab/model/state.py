@@ -68,7 +68,7 @@ class ObservableBoardState(HasTraits):
     selected = Unicode()
     """The resource that the toolbar acts on, or ""."""
     followed = Unicode()
-    """The resource that the user last selected, which the timeline follows until an action concerns another one."""
+    """The resource that the user last selected, which the timeline shows."""
     explained = Unicode()
     """The resource or node that is explained instead of the selected resource, `CAPTION`, or ""."""
 

@@ -13,8 +13,10 @@ from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.fencing.state import FencePhase
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import get_node_cib, read_node_state
+from hasim.simulator.stack.status.fencing_status import is_retry, list_current_operations
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 
 
@@ -64,6 +66,35 @@ class NodeStateReader:
                 states[name] = reported if reported in ("online", "standby", "maintenance") else "offline"
             else:
                 states[name] = _classify_member(name, reported, partitions)
+        return states
+
+    def read_fencing(self, sim: Simulation) -> dict[str, str]:
+        """Return what the cluster knows about the fencing of its lost nodes, as the diagram shows it.
+
+        A node is "fenced" until it rejoins or the cluster forgets the operation, and "unfenced" once an attempt has
+        failed. Otherwise, it is "unclean" if it is on and its own CIB, or else that of the main partition, says so.
+        """
+        cibs = {name: cib for name in sorted(list_cluster_nodes(sim)) if (cib := get_node_cib(sim, name))}
+        viewpoint = find_viewpoint(sim)
+        if viewpoint is None:
+            return {}
+        quorate = _find_quorate_partitions(sim)
+        names = sorted(cibs, key=lambda name: (name != viewpoint.node, name not in quorate))
+        reports = {name: self._get_report(cibs[name], sim).states for name in names}
+
+        states = {}
+        for name in sim.stacks:
+            # Until a starting node has a DC, its own CIB lists every node as UNCLEAN, so the others must agree.
+            witnesses = [name] if name in cibs else []
+            if name not in cibs or not cibs[name].root.get("dc-uuid"):
+                witnesses.append(viewpoint.node)
+            if sim.machines[name].on and all(reports[each].get(name) == "unclean" for each in witnesses):
+                states[name] = "unclean"
+        for operation in list_current_operations(sim, reports):
+            if operation.phase is FencePhase.DONE:
+                states.setdefault(operation.target, "fenced")
+            elif operation.phase is FencePhase.FAILED or is_retry(sim, operation):
+                states[operation.target] = "unfenced"
         return states
 
     def _read_reports(self, cibs: Iterable[Cib | None], world: World | Simulation) -> dict[int, _Report]:

@@ -90,8 +90,8 @@ class StateSample:
     """The state from `time` (seconds) until the next sample.
 
     `roles` and `fail_counts` are keyed by (primitive, node). `down` maps each unavailable resource to the reason, and
-    `providers` maps each available one to its nodes. `response` is None if there is no website. For `node_states`,
-    see `NodeStateReader.read`.
+    `providers` maps each available one to its nodes. `response` is None if there is no website. For `node_states`
+    and `fencing_states`, see `NodeStateReader.read` and `NodeStateReader.read_fencing`.
     """
 
     time: float = field(compare=False)
@@ -100,6 +100,7 @@ class StateSample:
     fail_counts: Mapping[tuple[str, str], int]
     down: Mapping[str, str]
     node_states: Mapping[str, str]
+    fencing_states: Mapping[str, str]
     providers: Mapping[str, tuple[str, ...]]
     response: ClientResponse | None
     workers: Mapping[tuple[str, str], bool]
@@ -151,6 +152,7 @@ class StateSampler:
         self._read_at = 0.0
         self._fail_counts: dict[tuple[str, str], int] = {}
         self._node_states: dict[str, str] = {}
+        self._fencing_states: dict[str, str] = {}
         self._response_sources: list[object] = []
         self._response: ClientResponse | None = None
         self._service_sources: object = None
@@ -200,6 +202,7 @@ class StateSampler:
             fail_counts=self._fail_counts,
             down=self._down,
             node_states=self._node_states,
+            fencing_states=self._fencing_states,
             providers=self._providers,
             response=self._response,
             workers=workers,
@@ -210,7 +213,7 @@ class StateSampler:
         # The sources are immutable, so the same objects give the same result, unless time alone changes it.
         sources: list[object] = [sim.network]
         for stack in sim.stacks.values():
-            sources += (stack.cib, stack.disk, stack.corosync, stack.frozen)
+            sources += (stack.cib, stack.disk, stack.corosync, stack.fencer, stack.frozen)
         for machine in sim.machines.values():
             sources += (machine.power, machine.interfaces)
         is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
@@ -221,6 +224,7 @@ class StateSampler:
         self._update_catalog(sim)
         self._fail_counts = read_fail_counts(sim)
         self._node_states = self._node_state_reader.read(sim)
+        self._fencing_states = self._node_state_reader.read_fencing(sim)
 
     def _update_response(self, sim: Simulation, inspections: Mapping[str, _Inspection]) -> None:
         """Request the website, unless everything that the response depends on is unchanged."""

@@ -89,7 +89,7 @@ class ResponseInterval(NamedTuple):
 
 
 class NodeStateInterval(NamedTuple):
-    """A period in which a node was in one of the states of `NodeStateReader.read`."""
+    """A period in which a node was in one of the states that `NodeStateReader` reads."""
 
     node: str
     state: str
@@ -98,7 +98,7 @@ class NodeStateInterval(NamedTuple):
 
 
 class FenceEvent(NamedTuple):
-    """The confirmation that a node was fenced, or the report that it could not be."""
+    """The confirmation that a node was fenced."""
 
     time: float
     node: str
@@ -130,12 +130,20 @@ class Timeline:
         The top-level resources that have clients, except those that were disabled throughout.
     cloned : frozenset of str
         The resources that may run on several nodes at once.
+    fence_devices : frozenset of str
+        The primitives of the class stonith, including deleted ones.
+    failed_primitives : tuple of str
+        The primitives that have failed in the whole session, starting with the one that failed last.
+    late_members : frozenset of str
+        The primitives that were added to an existing service in the whole session, so that it has run without them.
     main_resource : str
         The resource that `service_spans` describes, or `WEBSITE`.
-    placement, fail_counts, thresholds, bans, outages, actions, node_states, fencings, failed_fencings : tuple
+    placement, fail_counts, thresholds, bans, outages, actions, node_states, fencing_states, fencings : tuple
         The rows, ordered by time.
     steps : tuple of TimelineStep
         All steps of the session, even if the rows cover only a recent part.
+    steps_without_devices : tuple of TimelineStep
+        The same for a plot that has no rows for fence devices, in which their changes do not count.
     episodes : tuple of Episode
         All episodes of the session, even if the rows cover only a recent part. Their times are in milliseconds.
     initial_placement : frozenset of tuple of str
@@ -169,6 +177,9 @@ class Timeline:
     resources: tuple[str, ...] = ()
     services: tuple[str, ...] = ()
     cloned: frozenset[str] = frozenset()
+    fence_devices: frozenset[str] = frozenset()
+    failed_primitives: tuple[str, ...] = ()
+    late_members: frozenset[str] = frozenset()
     placement: tuple[PlacementInterval, ...] = ()
     fail_counts: tuple[FailCountChange, ...] = ()
     thresholds: tuple[ThresholdInterval, ...] = ()
@@ -176,9 +187,10 @@ class Timeline:
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[HistoryAction, ...] = ()
     steps: tuple[TimelineStep, ...] = ()
+    steps_without_devices: tuple[TimelineStep, ...] = ()
     node_states: tuple[NodeStateInterval, ...] = ()
+    fencing_states: tuple[NodeStateInterval, ...] = ()
     fencings: tuple[FenceEvent, ...] = ()
-    failed_fencings: tuple[FenceEvent, ...] = ()
     episodes: tuple[Episode, ...] = field(default=(), compare=False)
     initial_placement: frozenset[tuple[str, str]] = frozenset()
     workers: tuple[PlacementInterval, ...] = ()

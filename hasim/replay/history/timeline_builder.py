@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
 from typing import Final, NamedTuple, TypeVar
@@ -28,7 +28,7 @@ from hasim.replay.history.timeline_steps import TimelineStep, join_steps, list_u
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.http_client import OK
-from hasim.simulator.stack.status.records import FailCountRecord, FenceFailureRecord, FenceSuccessRecord
+from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
 
 Key = TypeVar("Key")
@@ -44,13 +44,12 @@ class _StepTrace(NamedTuple):
     started: frozenset[str]
     fail_counts: Sequence[FailCountChange] = ()
     fencings: Sequence[FenceEvent] = ()
-    failed_fencings: Sequence[FenceEvent] = ()
     changes: Sequence[float] = ()
     """The times at which anything changed that the timeline draws."""
-    earlier_downtime: Mapping[str, float] = {}
-    """The seconds for which each resource was down before the first sample."""
-    earlier_duplicated: Mapping[str, float] = {}
-    """The part of `earlier_downtime` in which a resource ran on too many nodes."""
+    changes_without_devices: Sequence[float] = ()
+    """The `changes` that did not only concern fence devices."""
+    earlier_outages: Sequence[tuple[StateSample, float]] = ()
+    """The samples of the previous step in which a resource that had started was down, with their seconds."""
     last_change: float | None = None
     """The last of the `changes` of this step and all earlier ones."""
     action: HistoryAction | None = None
@@ -97,16 +96,19 @@ class TimelineBuilder:
 
         # A trace holds the sampled states of one step.
         traces = self._update_traces(world, setup, history, first)
-        user_steps = [step for trace in traces for step in trace.user_steps]
-        changes = [time for trace in traces for time in trace.changes]
-        if actions is not None:
-            traces = traces[_find_recent_start(traces, actions) :]
+        start = 0 if actions is None else _find_recent_start(traces, actions)
+        timeline = _assemble(traces, start, last_world)
 
         # The episodes (disturbances and the cluster's reactions) exclude the setup, and are never cut.
         after_setup = setup[-1].world if setup else world
         episodes = list_episodes(after_setup, history[first:])
-        joined = join_steps(user_steps, episodes, changes)
-        timeline = replace(_assemble(traces, last_world), episodes=episodes, steps=joined)
+        user_steps = [step for trace in traces for step in trace.user_steps]
+        changes = [time for trace in traces for time in trace.changes]
+        joined = without_devices = join_steps(user_steps, episodes, changes)
+        if timeline.fence_devices:
+            changes = [time for trace in traces for time in trace.changes_without_devices]
+            without_devices = join_steps(user_steps, episodes, changes, hidden=timeline.fence_devices)
+        timeline = replace(timeline, episodes=episodes, steps=joined, steps_without_devices=without_devices)
         self._timelines_by_action_count[actions] = last_world, timeline
         return timeline
 
@@ -158,39 +160,54 @@ class TimelineBuilder:
     def _trace(self, before: World, step: Step, previous: _StepTrace) -> _StepTrace:
         """Return the trace of a step, without its action. `previous` is that of the previous step."""
         samples, _ = self._sampler.sample_step(before, step)
-        # Carry the total downtime forward over the previous step. A resource counts only once it has started.
+        # The last state of the previous step lasts until this one begins. A resource counts only once it has started.
         started = previous.started
-        downtime = dict(previous.earlier_downtime)
-        duplicated = dict(previous.earlier_duplicated)
+        outages = []
         for sample, following in pairwise([*previous.samples, samples[0]]):
-            newly_started = _list_started(sample) - started
+            newly_started = _list_started(sample, started) - started
             if newly_started:
                 started |= newly_started
-            for name in started.intersection(sample.down):
-                seconds = following.time - sample.time
-                downtime[name] = downtime.get(name, 0) + seconds
-                if sample.down[name] == MULTIPLE_ACTIVE:
-                    duplicated[name] = duplicated.get(name, 0) + seconds
+            if not started.isdisjoint(sample.down):
+                outages.append((_keep_started(sample, started), following.time - sample.time))
 
         fail_counts = list(_diff_fail_counts(previous.samples[-1], samples, step))
-        fencings = _list_fence_events(step, FenceSuccessRecord)
-        failures = _list_fence_events(step, FenceFailureRecord)
-        pairs = pairwise([previous.samples[-1], *samples])
-        changes = [new.time for old, new in pairs if _read_drawn(old) != _read_drawn(new)]
-        changes = sorted([*changes, *(event.time for event in fencings)])
-        last = changes[-1] if changes else previous.last_change
-        return _StepTrace(step, samples, started, fail_counts, fencings, failures, changes, downtime, duplicated, last)
+        fencings = [
+            FenceEvent(record.time / 1000, record.target)
+            for record in step.records
+            if isinstance(record, FenceSuccessRecord)
+        ]
+        changes = [event.time for event in fencings]
+        without_devices = list(changes)
+        for old, new in pairwise([previous.samples[-1], *samples]):
+            if _read_drawn(old) == _read_drawn(new):
+                continue
+            changes.append(new.time)
+            devices = old.catalog.fence_devices | new.catalog.fence_devices
+            if not devices or _read_drawn(old, devices) != _read_drawn(new, devices):
+                without_devices.append(new.time)
+        return _StepTrace(
+            step=step,
+            samples=samples,
+            started=started,
+            fail_counts=fail_counts,
+            fencings=fencings,
+            changes=sorted(changes),
+            changes_without_devices=sorted(without_devices),
+            earlier_outages=outages,
+            last_change=max(changes, default=previous.last_change),
+        )
 
 
-def _list_fence_events(step: Step, kind: type[FenceSuccessRecord | FenceFailureRecord]) -> list[FenceEvent]:
-    return [FenceEvent(record.time / 1000, record.target) for record in step.records if isinstance(record, kind)]
-
-
-def _read_drawn(sample: StateSample) -> tuple[object, ...]:
-    """Return the parts of a sample that the timeline draws."""
-    outages = _list_outages(sample).keys()
-    limits = sample.catalog.thresholds, sample.catalog.bans
-    return sample.roles, sample.workers, sample.fail_counts, sample.node_states, outages, limits
+def _read_drawn(sample: StateSample, hidden: Collection[str] = ()) -> tuple[object, ...]:
+    """Return the parts of a sample that the timeline draws, if it has no rows for the `hidden` resources."""
+    outages = set(_list_outages(sample))
+    thresholds = sample.catalog.thresholds
+    lanes: list[Mapping[tuple[str, str], object]] = [sample.roles, sample.fail_counts, sample.catalog.bans]
+    if hidden:
+        outages.difference_update(hidden)
+        thresholds = {name: value for name, value in thresholds.items() if name not in hidden}
+        lanes = [{(name, node): each[name, node] for name, node in each if name not in hidden} for each in lanes]
+    return outages, thresholds, lanes, sample.workers, sample.node_states, sample.fencing_states
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
@@ -248,8 +265,9 @@ def _read_response(sample: StateSample) -> dict[str, str]:
     return {sample.response.address: sample.response.seen} if sample.response else {}
 
 
-def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
-    """Return the timeline of consecutive traces that end at `world`, without its episodes and steps."""
+def _assemble(all_traces: Sequence[_StepTrace], start: int, world: World) -> Timeline:
+    """Return the timeline of the traces from the index `start`, which end at `world`. It has no episodes or steps."""
+    traces = all_traces[start:]
     samples, configurations = _collect_samples(traces)
     first = samples[0]
     latest = configurations[0]
@@ -259,6 +277,10 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
     thresholds = ((sample.time, sample.catalog.thresholds) for sample in samples)
     responses = ((sample.time, _read_response(sample)) for sample in samples)
     node_states = ((sample.time, sample.node_states) for sample in samples)
+    fencing_states = ((sample.time, sample.fencing_states) for sample in samples)
+    # What decides the rows of a plot comes from the whole session, so that all of its pages agree.
+    all_configurations = list({id(each.samples[-1].catalog): each.samples[-1].catalog for each in all_traces}.values())
+    earlier_downtime, earlier_duplicated = _sum_earlier_outages(all_traces[: start + 1], latest)
     return Timeline(
         start=first.time,
         end=world.time / 1000,
@@ -267,6 +289,9 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         resources=_join_names(configuration.resources for configuration in configurations),
         services=services,
         cloned=_list_cloned(configurations),
+        fence_devices=frozenset(name for each in all_configurations for name in each.fence_devices),
+        failed_primitives=_list_failed_primitives(all_traces),
+        late_members=_list_late_members(all_configurations),
         placement=_find_placement(samples),
         initial_placement=frozenset(first.roles),
         workers=_find_workers(samples),
@@ -278,17 +303,49 @@ def _assemble(traces: Sequence[_StepTrace], world: World) -> Timeline:
         responses=_find_rows(ResponseInterval, responses),
         actions=tuple(trace.action for trace in traces[1:] if trace.action),
         node_states=_find_rows(NodeStateInterval, node_states),
+        fencing_states=_find_rows(NodeStateInterval, fencing_states),
         fencings=tuple(chain.from_iterable(trace.fencings for trace in traces)),
-        failed_fencings=tuple(chain.from_iterable(trace.failed_fencings for trace in traces)),
         main_resource=WEBSITE if has_website or not ranked else ranked[0],
         spans={name: find_service_spans(samples, name, world.time) for name in (WEBSITE, *ranked)},
         configuration=latest,
         is_partial=traces[0].step is not None,
-        earlier_downtime=traces[0].earlier_downtime,
-        earlier_duplicated=traces[0].earlier_duplicated,
+        earlier_downtime=earlier_downtime,
+        earlier_duplicated=earlier_duplicated,
         origin=world.start,
         timezone=world.timezone,
     )
+
+
+def _sum_earlier_outages(
+    traces: Sequence[_StepTrace], latest: SampledConfiguration
+) -> tuple[dict[str, float], dict[str, float]]:
+    """Return the seconds of downtime of each resource before the last trace, and those in which it was duplicated."""
+    outages = [outage for trace in traces for outage in trace.earlier_outages]
+    backdated = _backdate_website((sample for sample, _ in outages), latest)
+    downtime: dict[str, float] = {}
+    duplicated: dict[str, float] = {}
+    for sample, (_, seconds) in zip(backdated, outages, strict=True):
+        for name, reason in sample.down.items():
+            downtime[name] = downtime.get(name, 0) + seconds
+            if reason == MULTIPLE_ACTIVE:
+                duplicated[name] = duplicated.get(name, 0) + seconds
+    return downtime, duplicated
+
+
+def _list_failed_primitives(traces: Sequence[_StepTrace]) -> tuple[str, ...]:
+    """Return the primitives that have failed, starting with the one that failed last."""
+    names = [name for name, _ in traces[0].samples[0].fail_counts]
+    names += [row.resource for trace in traces for row in trace.fail_counts if row.cause == "failure"]
+    return tuple(dict.fromkeys(reversed(names)))
+
+
+def _list_late_members(configurations: Sequence[SampledConfiguration]) -> frozenset[str]:
+    """Return the primitives that were added to an existing service. The configurations are given oldest first."""
+    late: set[str] = set()
+    for old, new in pairwise(configurations):
+        for service in set(old.services).intersection(new.services):
+            late.update(set(new.members[service]) - set(old.members[service]))
+    return frozenset(late)
 
 
 def _find_bans(samples: Sequence[StateSample], world: World) -> tuple[BanInterval, ...]:
@@ -320,9 +377,9 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     changed = [next(same) for _, same in groupby(all_samples)]
     by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
     configurations = list(by_identity.values())
-    # Count a web server's earlier outages for its present group, and drop the time before each first start.
-    backdated = _backdate_website(changed, latest=configurations[0])
-    return list(_exclude_first_starts(backdated, traces[0].started)), configurations
+    # Drop the time before each first start, and count a web server's earlier outages for its present group.
+    started = _exclude_first_starts(changed, traces[0].started)
+    return list(_backdate_website(started, latest=configurations[0])), configurations
 
 
 def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:
@@ -402,12 +459,18 @@ def _backdate_website(samples: Iterable[StateSample], latest: SampledConfigurati
             yield sample
 
 
-def _list_started(sample: StateSample) -> set[str]:
-    """Return the resources that have started: those that are up, and those that run but do not serve."""
+def _list_started(sample: StateSample, earlier: Set[str]) -> set[str]:
+    """Return the resources that have started: those that are up, and those that run but do not serve.
+
+    A new group has also started if its web server is among the `earlier` ones.
+    """
     failed = (name for name, reason in sample.down.items() if reason not in ("not running", "not promoted"))
     started = {*sample.providers, *failed}
-    if sample.response and sample.catalog.website:  # The client already expects the page.
-        started.add(sample.catalog.website)
+    website = sample.catalog.website
+    if website and website not in earlier:
+        servers = (part.id for part in sample.catalog.resources[website].parts if part.is_web_server)
+        if sample.response or not earlier.isdisjoint(servers):  # The client already expects the page.
+            started.add(website)
     return started
 
 
@@ -415,11 +478,15 @@ def _exclude_first_starts(samples: Iterable[StateSample], earlier: Iterable[str]
     """Yield the samples without the outages of resources that have not started yet. `earlier` ones already have."""
     started = set(earlier)
     for sample in samples:
-        started |= _list_started(sample)
-        if started.issuperset(sample.down):
-            yield sample
-        else:
-            yield replace(sample, down={name: reason for name, reason in sample.down.items() if name in started})
+        started |= _list_started(sample, started)
+        yield _keep_started(sample, started)
+
+
+def _keep_started(sample: StateSample, started: Set[str]) -> StateSample:
+    """Return a sample with only the outages of the `started` resources."""
+    if sample.down.keys() <= started:
+        return sample
+    return replace(sample, down={name: reason for name, reason in sample.down.items() if name in started})
 
 
 def _rank_service(service: Service) -> tuple[bool, ...]:

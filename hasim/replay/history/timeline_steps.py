@@ -175,16 +175,21 @@ def _list_cluster_steps(episode: Episode) -> Iterator[TimelineStep]:
 
 
 def join_steps(
-    user_steps: Iterable[TimelineStep], episodes: Iterable[Episode], changes: Sequence[float]
+    user_steps: Iterable[TimelineStep],
+    episodes: Iterable[Episode],
+    changes: Sequence[float],
+    hidden: frozenset[str] = frozenset(),
 ) -> tuple[TimelineStep, ...]:
     """Return the steps of the user and of the cluster in order of time. Consecutive waits become one.
 
-    `changes` are the sorted times at which the timeline changes.
+    `changes` are the sorted times at which the timeline changes. The failures and expiries of the `hidden` resources
+    are no steps.
     """
     # An episode can repeat the trigger of an earlier one.
     cluster_steps = dict.fromkeys(step for episode in episodes for step in _list_cluster_steps(episode))
+    shown = [step for step in cluster_steps if not step.targets or not hidden.issuperset(step.targets)]
     joined: list[TimelineStep] = []
-    for step in _split_waits(sorted([*user_steps, *cluster_steps], key=attrgetter("time"))):
+    for step in _split_waits(sorted([*user_steps, *shown], key=attrgetter("time"))):
         if joined and joined[-1].verb == step.verb == "wait":
             joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
         else:

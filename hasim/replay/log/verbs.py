@@ -108,6 +108,6 @@ def get_action(name: str, lang: str) -> VerbSpec:
 
 
 def format_verb(name: str, lang: str) -> str:
-    """Return the label of a verb in the history. One that is a word of a command is not translated."""
+    """Return the label of a verb in the history, in the words of its button. Other command words are not translated."""
     key = f"plot.action.{name}"
     return translate(key, lang) if has_message(key) else name
