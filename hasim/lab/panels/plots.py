@@ -67,7 +67,7 @@ class PlotsPanel(ObservingView):
         labels = {key: translate(f"diagram.step.{key}", lang) for key in ("back", "next", "start", "now")}
         labels |= {
             "placement": translate("placement.title", lang),
-            "failcounts": translate("plot.failcounts.title", lang),
+            "failcounts": translate("plot.timeline.title", lang),
             "steps": translate("plot.steps", lang),
             "outage": translate("plot.outage.hint", lang),
         }

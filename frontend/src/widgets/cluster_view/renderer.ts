@@ -3,6 +3,7 @@
 import morphdom from "morphdom";
 import { createSvgElement } from "../../dom";
 import type { InventoryData, SceneData } from "../../generated/messages";
+import { computeTextHeight } from "../plot_size";
 import { createDiagram, type RenderContext } from "./diagram";
 import { chooseLayout, getFontSizes, listTopLevelNodes, type Room } from "./layout";
 import { formatPath, routeWires } from "./wires";
@@ -82,7 +83,8 @@ export function createRenderer(viewport: HTMLElement) {
 
   /** Measure the viewport. This forces a layout, so it is done only when its size has changed. */
   function measureRoom(): Room {
-    const fontSizes = getFontSizes(viewport.closest(".hasim-large") !== null, innerHeight);
+    const isLargeMode = viewport.closest(".hasim-large") !== null;
+    const fontSizes = getFontSizes(isLargeMode, computeTextHeight(innerWidth, innerHeight));
     room = { width: viewport.clientWidth, height: viewport.clientHeight, ...fontSizes };
     return room;
   }
