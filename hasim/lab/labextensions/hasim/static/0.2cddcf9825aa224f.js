@@ -633,17 +633,20 @@
   background: var(--jp-layout-color1, var(--hasim-background));
 }
 .hasim-large.hasim-controls { height: 100vh; display: grid;
-  grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "diagram log" auto "bar bar" auto / minmax(0, 58fr) minmax(0, 42fr); }
+  --hasim-min-plot-width: 420px; /* the narrowest image of plot_size.ts, enlarged */
+  grid-template: "note note" auto "diagram plots" minmax(0, 1fr) "diagram log" auto "bar bar" auto / minmax(0, 58fr) minmax(var(--hasim-min-plot-width), 42fr); }
 .hasim-large > :last-child { position: absolute; } /* the input listener */
-.hasim-large.hasim-controls:not(.hasim-what-if-open):has(.hasim-nodes > :nth-child(4 of .hasim-node)) { grid-template-columns: minmax(0, 64fr) minmax(0, 36fr); }
+.hasim-large.hasim-controls:not(.hasim-what-if-open):has(.hasim-nodes > :nth-child(4 of .hasim-node)) { grid-template-columns: minmax(0, 64fr) minmax(var(--hasim-min-plot-width), 36fr); }
 /* Unless a panel needs its height, the timeline spans the window, and the texts stand beside the diagram. */
 .hasim-large.hasim-controls:not(.hasim-what-if-open, .hasim-terminal-open):not(:has(.hasim-page, .hasim-shows-placement)) {
   --hasim-text-width: 34%; --hasim-plots-height: 34vh;
   grid-template: "diagram note" auto "diagram caption" auto "diagram log" minmax(8vh, 1fr) "plots plots" var(--hasim-plots-height)
     "bar bar" auto / minmax(0, 1fr) var(--hasim-text-width) !important;
   @media (width < 1240px) {
+    --hasim-plots-height: 32vh;
     &:has(.hasim-nodes > :nth-child(3 of .hasim-node)) { --hasim-text-width: 28%; }
     & .hasim-nodes:has(> :nth-child(3 of .hasim-node)) { --hasim-vote-lines: 2.6; }
+    & .hasim-nodes:has(.hasim-votes.inquorate .hasim-votes-note) { --hasim-vote-lines: 3; }
   }
   &:has(.hasim-nodes > :nth-child(4 of .hasim-node)) { --hasim-text-width: 26%; --hasim-plots-height: 37vh; }
   & .hasim-nodes:has(> :nth-child(4 of .hasim-node)) { --hasim-vote-lines: 2.6; } /* A longer text extends into the gap below. */
@@ -706,6 +709,11 @@
   & .hasim-output { height: auto; min-height: 11.5vh; }
   & :is(.hasim-output, .hasim-log) { max-height: 36vh; }
   & .hasim-log > samp { display: flex; flex: initial; flex-direction: column-reverse; overflow: auto; }
+  /* Many commands would leave no room for the result, so the first ones scroll out of view instead. */
+  & .hasim-output .hasim-log:has(> :nth-child(3 of span)) {
+    max-height: none !important;
+    & > samp { flex: none; max-height: 4.8em; }
+  }
 }
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
@@ -716,6 +724,20 @@
 .hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
 .hasim-large .hasim-cluster-view .hasim-device.gateway.unneeded:not(:only-child) .hasim-device-title { display: none; }
+/* A shared disk is wide, so it displaces an unneeded gateway. */
+.hasim-large .hasim-cluster-view .hasim-devices:has(> .disk) {
+  gap: .3em;
+  & > .gateway.unneeded { display: none; }
+}
+/* The devices may take more lines beside the placement graph, and in Japanese, whose labels are wider. */
+.hasim-large:has(.hasim-shows-placement) .hasim-cluster-view .hasim-diagram, .hasim-large .hasim-cluster-view .hasim-diagram:lang(ja):has(.hasim-device.disk) {
+  grid-template-rows: 2.4em 1.4em minmax(0, 1fr) .9em auto;
+  & .hasim-diagram-footer { min-height: calc(2.4em + 4px); max-height: 5em; }
+  & .hasim-device.disk { flex: initial; overflow-wrap: anywhere; }
+}
+@media (width < 1240px) {
+  .hasim-large:has(.hasim-shows-placement) .hasim-nodes:lang(ja):has(.framed .hasim-votes-note) { --hasim-vote-lines: 3; }
+}
 `,""]),i.d(e,{},{A:o})},128(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
@@ -1026,5 +1048,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),i.d(e,{},{A:o})},106(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),h=i(110),m=i(111),l=i(112),d=i(113),c=i(114),p=i(115),g=i(118),u=i(119),f=i(120),x=i(121),v=i(122),b=i(123),w=i(124),y=o()(s());y.i(n.A),y.i(h.A),y.i(m.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(b.A),y.i(w.A),y.push([a.id,`
+`,""]),i.d(e,{},{A:o})},106(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),h=i(110),m=i(111),l=i(112),d=i(113),c=i(114),p=i(115),g=i(118),u=i(119),f=i(120),x=i(121),v=i(122),w=i(123),b=i(124),y=o()(s());y.i(n.A),y.i(h.A),y.i(m.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(w.A),y.i(b.A),y.push([a.id,`
 `,""]),i.d(e,{},{A:y})},108(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var h=this[n][0];null!=h&&(o[h]=!0)}for(var m=0;m<a.length;m++){var l=[].concat(a[m]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},116(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},107(a){a.exports=function(a){return a[1]}},129(a,e,i){var t=i(100),s=i.n(t),r=i(101),o=i.n(r),n=i(102),h=i.n(n),m=i(103),l=i.n(m),d=i(104),c=i.n(d),p=i(105),g=i.n(p),u=i(130),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},125(a,e,i){var t=i(100),s=i.n(t),r=i(101),o=i.n(r),n=i(102),h=i.n(n),m=i(103),l=i.n(m),d=i(104),c=i.n(d),p=i(105),g=i.n(p),u=i(126),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},127(a,e,i){var t=i(100),s=i.n(t),r=i(101),o=i.n(r),n=i(102),h=i.n(n),m=i(103),l=i.n(m),d=i(104),c=i.n(d),p=i(105),g=i.n(p),u=i(128),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},99(a,e,i){var t=i(100),s=i.n(t),r=i(101),o=i.n(r),n=i(102),h=i.n(n),m=i(103),l=i.n(m),d=i(104),c=i.n(d),p=i(105),g=i.n(p),u=i(106),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},100(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],h=t.base?n[0]+t.base:n[0],m=s[h]||0,l="".concat(h," ").concat(m);s[h]=m+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(c);else{var p=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(c,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var h=t(a,s),m=0;m<r.length;m++){var l=i(r[m]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=h}}},102(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},104(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},103(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},101(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},105(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},98(a,e,i){i.r(e),i(99),i(125),i(127),i(129)},117(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
