@@ -11,12 +11,11 @@ from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.replay.editing.alternative import (
     COMMAND,
-    NODE_COUNT,
     AlternativeBuilder,
     SettingChange,
     get_alternative_settings,
+    list_actual_values,
     list_possible_values,
-    read_first_values,
 )
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.settings import read_setting
@@ -132,11 +131,9 @@ class WhatIfModel:
         return list(dict.fromkeys(filter(None, names)))
 
     def _read_actual_values(self, name: str, resource: str | None) -> list[Any]:
-        """Return the distinct values that the resources had at first or have now."""
+        """Return the distinct values that the resources have had."""
         if (name, resource) not in self._actual_values:
-            first = read_first_values(self._session, name, resource)
-            current = {} if name == NODE_COUNT.name else read_setting(self._session.world, name, resource)
-            self._actual_values[name, resource] = list(dict.fromkeys([*first.values(), *current.values()]))
+            self._actual_values[name, resource] = list_actual_values(self._session, name, resource)
         return self._actual_values[name, resource]
 
     def list_choices(self) -> list[Choice]:

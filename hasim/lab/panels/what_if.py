@@ -21,7 +21,7 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
-from hasim.replay.editing.alternative import COMMAND, get_alternative_settings
+from hasim.replay.editing.alternative import COMMAND, get_alternative_settings, list_actual_values
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.mechanism_labels import serialize_settings
@@ -282,9 +282,14 @@ def _render_unchanged_settings(comparison: Comparison[Session], lang: str) -> st
     if not any(state in LOST_STATES for state in states):
         return ""
     before, after = (serialize_settings(build_cluster_view(session), lang) for session in sessions)
+    # A value that has changed on the way would be blamed for what happened under the earlier one.
+    specs = get_alternative_settings()
+    names = ("fencing", "no_quorum_policy")
+    varying = [specs[name].option for name in names if len(list_actual_values(comparison.original, name)) > 1]
     html = ""
     for setting in after:
-        if setting in before:
+        option, _, _ = setting["option"].partition("=")
+        if setting in before and option not in varying:
             text = f"{escape(setting['label'])}: <b>{escape(setting['value'])}</b>"
             html += f'<span class="hasim-setting {setting["tone"]}">{text}</span>'
     return html

@@ -135,14 +135,14 @@ def _find_node_count_obstacle(session: Replay, total: int) -> str:
     return ""
 
 
-def read_first_values(session: Replay, name: str, resource: str | None = None) -> dict[str, Any]:
-    """Return the first value that a setting had in a session, by primitive, or under "" for a property."""
+def list_actual_values(session: Replay, name: str, resource: str | None = None) -> list[Any]:
+    """Return the distinct values that a setting has had in a session, oldest first."""
     if name == NODE_COUNT.name:
-        return {"": len(session.nodes)}
+        return [len(session.nodes)]
     history = session.history
     # worlds[index] is the world before history[index].
     worlds = [session.replay.initial_world, *(step.world for step in history)]
-    values: dict[str, Any] = {}
+    values: list[Any] = []
     last_configuration = None
     for index in range(count_initial(history), len(worlds)):
         if index < len(history) and history[index].input.is_instant:
@@ -150,8 +150,8 @@ def read_first_values(session: Replay, name: str, resource: str | None = None) -
         viewpoint = find_viewpoint(worlds[index])
         if viewpoint and viewpoint.cib.configuration is not last_configuration:
             last_configuration = viewpoint.cib.configuration
-            values = read_setting(worlds[index], name, resource) | values  # The earlier values win.
-    return values
+            values += read_setting(worlds[index], name, resource).values()
+    return list(dict.fromkeys(values))
 
 
 class AlternativeBuilder(Generic[ReplayT]):

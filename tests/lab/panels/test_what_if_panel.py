@@ -7,6 +7,7 @@ from unittest.mock import patch
 
 import pytest
 
+from hasim import Cluster
 from hasim.lab import Board
 from hasim.lab.magics import predict
 from hasim.lab.panels.what_if import ComparisonReply, WhatIfPanel
@@ -128,6 +129,26 @@ def test_first_value_stays_in_force_despite_a_later_command(board: Board) -> Non
     panel.slider.value = "3"
     assert finish(panel).running()["httpd"] == ["node1"]
     assert "stays in force" in panel.explanation.value
+
+
+def test_value_that_was_changed_and_restored_is_not_called_actual() -> None:
+    cluster = Cluster(3, no_quorum_policy="stop")
+    cluster.add_resource("db")
+    cluster.configure(no_quorum_policy="ignore")
+    cluster.partition(["node1"], ["node2", "node3"])
+    cluster.heal()
+    cluster.configure(no_quorum_policy="stop")
+    panel = open_panel(Board(cluster))
+    panel.setting.value = "no_quorum_policy"
+    assert panel.slider.value == "as is"
+    finish(panel)
+    assert "Fencing" in panel.unchanged.value
+    assert "stop" not in panel.unchanged.value
+    panel.slider.value = "stop"
+    finish(panel)
+    assert panel.model.comparison
+    original, alternative = panel.model.comparison.summary()["duplicated"]
+    assert original > 1 > alternative
 
 
 def test_command_is_combined_with_settings_removed_and_adopted(board: Board, panel: WhatIfPanel) -> None:

@@ -14,8 +14,7 @@ from hasim.core.settings import get_settings
 from hasim.course.lessons import checkpoints
 from hasim.i18n import translate
 from hasim.lab import Board
-from hasim.replay.editing.alternative import get_alternative_settings, list_possible_values, read_first_values
-from hasim.replay.editing.settings import read_setting
+from hasim.replay.editing.alternative import get_alternative_settings, list_actual_values, list_possible_values
 from hasim.session import SessionError
 from tests.support import generate_seeds
 
@@ -35,10 +34,8 @@ def read_state(session: Session) -> object:
 
 
 def assert_unchanged_values_reproduce(session: Session) -> None:
-    first = {name: set(read_first_values(session, name).values()) for name in get_alternative_settings()}
-    for name in get_settings():  # A value would stay in force where the session changes it.
-        first[name].update(value for step in session.history for value in read_setting(step.world, name).values())
-    uniform = {name: values.pop() for name, values in first.items() if len(values) == 1}
+    actual = {name: list_actual_values(session, name) for name in get_alternative_settings()}
+    uniform = {name: values[0] for name, values in actual.items() if len(values) == 1}
     comparison = session.what_if(**{name: value for name, value in uniform.items() if value is not None})
     assert comparison.alternative.dumps() == comparison.original.dumps()
     assert comparison.alternative.records() == comparison.original.records()
