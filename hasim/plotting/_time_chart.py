@@ -120,8 +120,8 @@ class TimeChart:
 
     has_columns = False
     """Whether x counts columns instead of seconds."""
-    emphasizes_open_outages = False
-    """Whether an outage that has not ended gets a frayed end."""
+    is_compared = False
+    """Whether a second chart shares the key, which then has no totals. An open outage also gets a frayed end."""
 
     def __init__(self, ax: Axes, timeline: Timeline, lang: str, end: float, indent: float = 0) -> None:
         self.ax = ax
@@ -247,7 +247,7 @@ class TimeChart:
         if outage.end == inf:
             words = [SERVICE_STATES[outage.state].format_word(self.lang), translate(f"plot.{outage.state}", self.lang)]
             words.sort(key=measure_label, reverse=True)
-            if self.emphasizes_open_outages:
+            if self.is_compared:
                 rect = self._fray_bar(scene, rect)
             if outage.seconds < inf:
                 so_far = format_duration(outage.seconds, self.lang)
@@ -273,7 +273,7 @@ class TimeChart:
         states = {self._classify_outage(each) for each in outages if self.scale.overlaps(each.start, each.end)}
         texts = {state: translate(f"plot.{state}", self.lang) for state in sorted(states, reverse=True)}
         parts = [f"{name} {format_duration(each, self.lang)}".strip() for name, each in duplicated.items() if each]
-        if parts and "conflict" in texts:
+        if parts and "conflict" in texts and not self.is_compared:
             texts["conflict"] = translate("plot.conflict_total", self.lang, parts=join_with_commas(parts, self.lang))
         entries = []
         for state, text in texts.items():

@@ -150,7 +150,7 @@ def _create_charts(
 
     # Equal outages and fail counts must look equal in both charts.
     upper, lower = charts
-    upper.emphasizes_open_outages = lower.emphasizes_open_outages = True
+    upper.is_compared = lower.is_compared = True
     upper.has_counts = lower.has_counts = upper.has_counts or lower.has_counts
     upper.longest_downtime = lower.longest_downtime = max(upper.longest_downtime, lower.longest_downtime)
     upper.highest_counts = lower.highest_counts = Counter(upper.highest_counts) | Counter(lower.highest_counts)

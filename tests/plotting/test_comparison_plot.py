@@ -134,3 +134,15 @@ def test_outage_that_has_not_ended_is_open_and_has_its_length_so_far() -> None:
 def test_open_outage_is_labeled_across_an_impossible_action() -> None:
     (ax,) = kill_httpd(3).what_if(migration_threshold=1).plot().axes
     assert "81 s so far, still down" in {text.get_text() for text in ax.texts}
+
+
+def test_key_has_one_entry_for_the_split_brains_of_both_runs() -> None:
+    cluster = Cluster(3, no_quorum_policy="ignore")
+    cluster.add_resource("db")
+    cluster.partition(["node1"], ["node2", "node3"])
+    cluster.wait(20)
+    cluster.heal()
+    (ax,) = cluster.what_if(no_quorum_policy="stop").plot().axes
+    entries = [text.get_text() for text in ax.texts if text.get_text().startswith("on two nodes (")]
+    assert entries == []
+    assert "on two nodes" in [text.get_text() for text in ax.texts]
