@@ -40,7 +40,7 @@ class DockState(TypedDict):
     cells: dict[str, str]
     """The key of the Board that each cell used last, by cell ID."""
     has_boards: bool
-    """Whether the kernel has any Board, docked or not."""
+    """Whether the kernel has or had any Board, docked or not."""
 
 
 class BoardPlaceholder(TypedDict):
@@ -124,7 +124,7 @@ class BoardDock:
             "large": front is not None and front.controller.large,
             "wide": front is not None and front.is_wide,
             "cells": {cell: key for cell, key in self._cells.items() if key in self._views},
-            "has_boards": bool(kernel.VIEWS),
+            "has_boards": kernel.has_opened_board(),
         }
 
     def _get_tab_title(self, view: BoardView) -> str:

@@ -69,6 +69,7 @@ class KernelState:
     lesson: CellBinder | None = None
     views_by_session: WeakValueDictionary[int, BoardView] = field(default_factory=WeakValueDictionary)
     """The most recently activated view of each session, by ``id(session)``."""
+    has_closed_board: bool = False
 
 
 CURRENT = KernelState()
@@ -88,6 +89,7 @@ def activate(view: BoardView) -> None:
 
 def deactivate(view: BoardView) -> None:
     """Forget a closed Board. The cell magics keep their session."""
+    CURRENT.has_closed_board = True
     if CURRENT.view is view:
         CURRENT.view = None
     for key, other in list(CURRENT.views_by_session.items()):
@@ -95,6 +97,11 @@ def deactivate(view: BoardView) -> None:
             del CURRENT.views_by_session[key]
     VIEWS.discard(view)
     _PENDING_VIEWS.discard(view)
+
+
+def has_opened_board() -> bool:
+    """Return whether this kernel has or had a Board. The page takes a kernel without one for a restarted one."""
+    return bool(VIEWS) or CURRENT.has_closed_board
 
 
 def get_session() -> Session:

@@ -165,7 +165,7 @@ def report_state(texts: list[str]) -> None:
     """Reply with what the page needs in order to start or resume a notebook that has these code cells."""
     report: KernelReport = {
         "kinds": [classify_data_cell(text) for text in texts],
-        "has_boards": bool(kernel.VIEWS),
+        "has_boards": kernel.has_opened_board(),
         "copies": {copy.display_id: copy.render() for copy in LIVE_WIDGETS.values()},
     }
     send_to_page(REPLY_TARGET, report)

@@ -116,6 +116,8 @@ def test_board_follows_a_button_of_the_user(lab_page: LabPage) -> None:
     lab_page.wait_for_resource("httpd", "node2")
     assert lab_page.add_cell("print(board.revision)").inner_text().strip() == "1"
     assert not lab_page.page.query_selector(".hasim-result")
+    lab_page.add_cell("board.close()")
+    lab_page.page.wait_for_selector(".hasim-dock:visible", state="detached")  # It must not claim a stopped kernel.
 
 
 @pytest.mark.exhaustive
