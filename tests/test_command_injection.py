@@ -57,14 +57,14 @@ def test_board_actions_are_safe(text: str) -> None:
 @pytest.mark.parametrize("text", MALICIOUS_NAMES)
 def test_remedies_are_safe(text: str) -> None:
     constraint = Element("rsc_location", {"id": text, "rsc": text, "node": text, "score": "INFINITY"})
+    cib = Cib.parse(document(primitive("a")))
     changes = (
         change.remove_constraint(constraint),
-        change.prefer_node(text, text, "INFINITY", lambda _: False),
+        change.allow_node(cib, text, text),
+        change.move(text, text),
         change.move(text, text, text),
-        change.ban(text, text),
-        change.add_dependency(
-            Cib.parse(document(primitive("a"))), text, text, ("rsc_colocation", "rsc_order"), text, lambda cib: cib
-        ),
+        change.clear_moves(text, cib),
+        change.add_dependency(cib, text, text, ("rsc_colocation", "rsc_order"), text, lambda cib: cib),
         change.set_meta_attribute(text, "target-role", text),
         change.set_property(text, text),
         change.end_standby(text),
@@ -75,7 +75,6 @@ def test_remedies_are_safe(text: str) -> None:
         change.set_capacity(text, text, text),
         change.grant_ticket(text),
     )
-    assert {each.key for each in changes} <= set(change.RANKS)
     assert_safe(line for each in changes for line in (each.crm, each.low))
 
 
