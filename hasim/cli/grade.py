@@ -32,7 +32,7 @@ from hasim.course.grading.gradebook import (
 from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
-from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submissions import find_submissions, flag_missing_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
@@ -80,12 +80,14 @@ def run(args: Namespace) -> ExitStatus:
     submissions, skipped = _collect_submissions(args, feedback_folder)
     sources = _list_sources(args, submissions)
     _check_outputs(args.output, report_path, sources)
+    own_files = {os.path.abspath(path) for path in (*sources, args.output, report_path) if path}
+    skipped = [path for path in skipped if str(path) not in own_files]
+    flag_missing_submissions(submissions, skipped, args.lang)
     exam_tasks = list_exam_tasks(args.exam, own)
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)
     report = ClassReport(learners, options, exam_tasks)
-    own_files = {os.path.abspath(path) for path in (*sources, args.output, report_path) if path}
-    for message in list_file_notices(learners, [path for path in skipped if str(path) not in own_files], args.lang):
+    for message in list_file_notices(learners, skipped, args.lang):
         print_error(message)
     status = _report_problems(args, learners)
     if summary := summarize_learning_gain(learners, args.lang):
@@ -128,8 +130,7 @@ def _collect_submissions(args: Namespace, feedback_folder: str) -> tuple[list[Le
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
     if roster:
-        strays = [path.name for path in skipped if path.name != Path(args.roster).name]
-        submissions = apply_roster(submissions, roster, strays, args.lang)
+        submissions = apply_roster(submissions, roster)
     return submissions, skipped
 
 

@@ -10,7 +10,14 @@ from dataclasses import replace
 from statistics import mode
 from unicodedata import normalize
 
-from hasim.course.grading.gradebook import LearnerGrades, format_total, list_counted_grades, list_remarks
+from hasim.course.grading.gradebook import (
+    LearnerGrades,
+    format_total,
+    is_in_total,
+    list_counted_grades,
+    list_remarks,
+    sum_points,
+)
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.export.markdown import render_code_spans, render_markdown
@@ -21,10 +28,11 @@ MAX_NAME_CHARACTERS = 50
 """The limit on the stem of a file name. A name may have 255 bytes, and a character up to four."""
 
 
-def create_attempt_context(lang: str) -> dict[str, Callable[..., str]]:
-    """Return the functions that the template ``attempt.html`` calls."""
+def create_attempt_context(lang: str) -> dict[str, Callable[..., object]]:
+    """Return the functions that the templates call to describe an attempt."""
     return {
         "label": lambda key, **fields: translate(f"feedback_page.{key}", lang, **fields),
+        "is_in_total": is_in_total,
         "code_spans": lambda text: SafeHtml(render_code_spans(text)),
         "markdown": lambda text: SafeHtml(render_markdown(text)),
     }
@@ -78,6 +86,7 @@ def render_feedback(learner: LearnerGrades, max_points: Mapping[str, int], lang:
         grades=counted,
         progress=learner.progress,
         max_points=max_points,
+        maximum=sum_points(max_points),
         total=format_total(learner, counted),
         remarks=list_remarks(learner, counted, lang),
         **create_attempt_context(lang),

@@ -14,7 +14,7 @@ from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.progress import Progress
-from hasim.course.lessons.selections import AFTER, BEFORE, build_test
+from hasim.course.lessons.selections import AFTER, BEFORE, build_test, list_test_ids
 from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
@@ -25,9 +25,9 @@ BOM = "\ufeff"
 class LearnerGrades:
     """The grades and remarks for everything that a learner submitted.
 
-    `has_unread_work` says that a file could not be read, or that no file held any saved work. `notices` repeats the
-    remarks on files that were not counted or may be someone else's, with all of their names. `has_omitted_exam` says
-    that there is work on the exam, which was not to be graded.
+    `has_unread_work` says that a file could not be read, or that there are files but none held work for the total.
+    `notices` repeats the remarks on files that were not counted or may be someone else's, with all of their names.
+    `has_omitted_exam` says that there is work on the exam, which was not to be graded.
     """
 
     name: str
@@ -76,23 +76,35 @@ def _format_row(
     if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
         remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
     texts = [_sanitize_cell("; ".join(items)) for items in (misconceptions, duplicates, remarks)]
-    return [_sanitize_cell(learner.name), *points, format_total(learner, counted), sum(max_points.values()), *texts]
+    return [_sanitize_cell(learner.name), *points, format_total(learner, counted), sum_points(max_points), *texts]
+
+
+def is_in_total(exercise: str) -> bool:
+    """Return whether an exercise's points are part of the total. The short test only measures the learning gain."""
+    return exercise not in list_test_ids()
+
+
+def sum_points(points: Mapping[str, float]) -> float:
+    """Add up the points, given by exercise, that are part of the total."""
+    return sum(value for exercise, value in points.items() if is_in_total(exercise))
 
 
 def format_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> str:
     """Format the sum of the points, or return "" if it is unknown."""
-    return f"{sum(grade.points for grade in counted.values()):.10g}" if is_total_known(learner) else ""
+    total = sum_points({name: grade.points for name, grade in counted.items()})
+    return f"{total:.10g}" if is_total_known(learner) else ""
 
 
 def is_total_known(learner: LearnerGrades) -> bool:
     """Return whether all the work that could change a learner's total was graded."""
-    statuses = {grade.status for grade in learner.grades}
+    grades = [grade for grade in learner.grades if is_in_total(grade.exercise)]
+    statuses = {grade.status for grade in grades}
     # If everything was rejected, the instructor may have given the wrong exam number.
     is_all_rejected = GradeStatus.REJECTED in statuses and GradeStatus.GRADED not in statuses
     if learner.has_unread_work or is_all_rejected or _find_other_exam_tasks(learner):
         return False
     # An attempt that could not be graded does not matter if another one has settled the grade of its exercise.
-    return all(select_grade(learner, grade.exercise) for grade in learner.grades if grade.status.is_inconclusive)
+    return all(select_grade(learner, grade.exercise) for grade in grades if grade.status.is_inconclusive)
 
 
 def has_ungraded_work(learner: LearnerGrades, task: str) -> bool:

@@ -6,7 +6,7 @@ import warnings
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from os import PathLike, fspath
-from pathlib import PurePath
+from pathlib import Path
 from statistics import mode
 from typing import TYPE_CHECKING
 
@@ -22,10 +22,11 @@ from hasim.course.grading.gradebook import (
     list_file_notices,
     list_remarks,
     list_warnings,
+    sum_points,
 )
 from hasim.course.grading.runner import GradingOptions, grade_class
 from hasim.course.grading.similarity import find_similar_work
-from hasim.course.grading.submissions import find_submissions
+from hasim.course.grading.submissions import find_submissions, flag_missing_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.registry import PRACTICE_EXAM, list_gradable_ids
 from hasim.course.lessons.selections import build_exam
@@ -224,6 +225,7 @@ class ClassReport:
             get_hint=self._get_hint,
             titles={task: self._get_title(task) for task in self.tasks},
             max_points=self.max_points,
+            maximum=sum_points(self.max_points),
             learners=learners,
             **{name: getattr(self, name)().to_dict("records") for name in tables},
         )
@@ -295,8 +297,9 @@ def grade_submissions(
     options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
     own_ids = list_graded_ids(load_exercise_file(exercises)) if exercises else []
     tasks = list_exam_tasks(exam, own_ids)
-    skipped: list[PurePath] = []
+    skipped: list[Path] = []
     submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file, on_skip=skipped.append)
+    flag_missing_submissions(submissions, skipped, lang)
     learners = grade_class(submissions, options, tasks, lambda done, total: None)
     for message in (*list_file_notices(learners, skipped, lang), *list_warnings(learners, lang)):
         warnings.warn("".join(filter(str.isprintable, message)), stacklevel=2)

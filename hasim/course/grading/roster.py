@@ -7,11 +7,9 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from itertools import combinations
 from unicodedata import normalize
 
 from hasim.course.grading.submitted_files import LearnerSubmission
-from hasim.i18n import translate
 
 NAME_COLUMNS = ("learner", "name", "fullname", "student", "学習者", "氏名", "名前", "フルネーム", "受講者")
 ID_COLUMNS = ("id", "identifier", "username", "学籍番号")
@@ -19,9 +17,6 @@ ID_COLUMNS = ("id", "identifier", "username", "学籍番号")
 _CANVAS_SUBHEADING = "Points Possible"
 _FORMAT_ADVICE = 'list one name per line, or use a CSV file with a column "name"'
 _DELIMITERS = ",;\t|"
-_MAX_WORDS = 20
-_MIN_ID_CHARACTERS = 3
-"""A shorter number in a file name is more likely that of a lesson or a download."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,17 +86,8 @@ def _parse_name(line: str) -> str:
     return name
 
 
-def apply_roster(
-    submissions: Iterable[LearnerSubmission],
-    roster: Sequence[RosterEntry],
-    skipped: Iterable[str] = (),
-    lang: str = "en",
-) -> list[LearnerSubmission]:
-    """Return one submission per roster entry, in order, followed by the submissions that match no single entry.
-
-    `skipped` names the files that belong to no submission. If one of them, or an unmatched file, mentions a learner,
-    that learner gets a remark on unread work instead of a total that may be too low.
-    """
+def apply_roster(submissions: Iterable[LearnerSubmission], roster: Sequence[RosterEntry]) -> list[LearnerSubmission]:
+    """Return one submission per roster entry, in order, followed by the submissions that match no single entry."""
     counts = Counter(entry.name for entry in roster)
     by_entry = {}
     for entry in roster:
@@ -119,19 +105,7 @@ def apply_roster(
         else:
             submission.is_on_roster = False
             unmatched.append(submission)
-    strays = sorted([*skipped, *(source for submission in unmatched for source in submission.sources)])
-    for entry, submission in by_entry.items():
-        if names := [name for name in strays if _is_mentioned(entry, name)]:
-            submission.remarks.append(translate("grade.unassigned", lang, files=", ".join(names)))
     return [*by_entry.values(), *unmatched]
-
-
-def _is_mentioned(entry: RosterEntry, file_name: str) -> bool:
-    """Return whether some consecutive words of a file name are a learner's name or ID."""
-    words = [_normalize(word) for word in re.split(r"[\W_]+", file_name, maxsplit=_MAX_WORDS) if word]
-    phrases = {"".join(words[start:end]) for start, end in combinations(range(len(words) + 1), 2)}
-    has_id = len(entry.id) >= _MIN_ID_CHARACTERS and _normalize(entry.id) in phrases
-    return has_id or _normalize(entry.name) in phrases
 
 
 def _normalize(name: str) -> str:

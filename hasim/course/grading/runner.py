@@ -30,7 +30,7 @@ from hasim.course.grading.autograde import (
 )
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
 from hasim.course.grading.exercise_file import list_exam_ids, list_lessons_beside, load_exercise_file
-from hasim.course.grading.gradebook import LearnerGrades
+from hasim.course.grading.gradebook import LearnerGrades, is_in_total
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons.compiled import Lesson, load_builtin
@@ -154,6 +154,7 @@ def grade_class(
     learners = []
     for whole, submission, graded in zip(submissions, assigned, results, strict=True):
         learner = _collect_grades(submission, graded, tasks, own_lessons, options.lang)
+        learner = _account_for_missing_work(learner, whole, options.lang, is_exam=bool(tasks))
         has_omitted_exam = not tasks and submission.sessions != whole.sessions
         learners.append(replace(learner, has_omitted_exam=has_omitted_exam))
     return learners
@@ -200,13 +201,28 @@ def _collect_grades(
     files_by_message = uncounted | _find_merged_files(submission)
     remarks += [translate(key, lang, files=_format_file_names(names)) for key, names in files_by_message.items()]
     notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
-    if not (grades or remarks or started):
-        remarks.append(translate("grade.nothing", lang))
-
-    has_work = bool(grades) if tasks else any((grades, predictions, started))
-    # The submission's own remarks are about files that could not be read.
-    has_unread_work = bool(submission.remarks or (uncounted and not has_work))
+    if not (submission.is_on_roster or submission.is_empty):
+        notices += (translate("grade.not-on-roster", lang),)
+    has_unread_work = bool(submission.remarks)  # These remarks are about files that could not be read.
     return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started, notices)
+
+
+def _account_for_missing_work(
+    learner: LearnerGrades, whole: LearnerSubmission, lang: str, *, is_exam: bool
+) -> LearnerGrades:
+    """Give a learner without an attempt that counts a total of 0 if there is no file, and otherwise a blank one.
+
+    `whole` is everything that the learner has submitted. It may be the wrong file, such as only the exam.
+    """
+    if any(is_in_total(grade.exercise) and grade.status is not GradeStatus.UNANSWERED for grade in learner.grades):
+        return learner
+    if whole.is_empty:
+        return replace(learner, remarks=(*learner.remarks, translate("grade.nothing", lang)))
+    remarks = learner.remarks
+    names = sorted({shorten(session.name) for session in whole.sessions if read_exercise_name(session.text)})
+    if names and not is_exam:
+        remarks += (translate("grade.no-homework", lang, files=_format_file_names(names)),)
+    return replace(learner, remarks=remarks, has_unread_work=True)
 
 
 def _find_uncounted_files(submission: LearnerSubmission, tasks: Collection[str]) -> dict[str, list[str]]:

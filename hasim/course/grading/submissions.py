@@ -23,6 +23,7 @@ from hasim.course.grading.submitted_files import (
     open_archive,
     split_entry_name,
 )
+from hasim.host_files import HIDDEN_FOLDER
 from hasim.i18n import translate
 
 LESSONS_FOLDER = "hasim-lessons"
@@ -89,6 +90,19 @@ def find_submissions(
     return [by_name[name] for name in sorted(by_name)]
 
 
+def flag_missing_submissions(submissions: Sequence[LearnerSubmission], skipped: Collection[Path], lang: str) -> None:
+    """Leave the totals of the learners without a file blank, if there is a file that belongs to no learner.
+
+    Such a file was either `skipped`, or matches nobody on the roster. Its name proves nothing about its owner.
+    """
+    has_unmatched = any(not (submission.is_on_roster or submission.is_empty) for submission in submissions)
+    if not (skipped or has_unmatched):
+        return
+    for submission in submissions:
+        if submission.is_empty:
+            submission.remarks.append(translate("grade.unassigned", lang))
+
+
 def _read_paths(paths: Sequence[Path], lang: str, exclude: str, on_skip: SkipHandler) -> list[LearnerSubmission]:
     """Read class archives, a class folder, a single file, or one path per learner. A learner may occur twice."""
     is_single = len(paths) == 1
@@ -138,7 +152,9 @@ def _read_learner_paths(paths: Sequence[Path], lang: str) -> list[LearnerSubmiss
         reader = learners.get_reader(name)
         reader.submission.is_workspace = LESSONS_FOLDER in suffix.parts
         reader.read_path(link or path)
-    return _find_missing_learners(prefix, suffix, by_name, lang) + learners.list_submissions()
+    if suffix.parts:
+        _add_files_elsewhere(learners, prefix, suffix, by_name, lang)
+    return learners.list_submissions()
 
 
 def _match_lms_name(name: str) -> re.Match[str] | None:
@@ -239,22 +255,36 @@ def _find_common_prefix(rows: Sequence[tuple[str, ...]], max_length: int) -> tup
     return tuple(column[0] for column in shared)[:max_length]
 
 
-def _find_missing_learners(prefix: Path, suffix: Path, names: Collection[str], lang: str) -> list[LearnerSubmission]:
-    """List the learners under `prefix` whose lesson folder is missing or unreadable.
+def _add_files_elsewhere(learners: _ClassReader, prefix: Path, suffix: Path, names: Collection[str], lang: str) -> None:
+    """Add the learners under `prefix` who have no file in their lesson folder, with a remark if they have another.
 
     A lesson folder is ``prefix/NAME/suffix``, such as /home/ann/hasim-lessons. `names` are the learners already read.
     """
-    if not suffix.parts:
-        return []
-    missing = []
     for path in prefix.iterdir():
-        if path.name in names or path.name.startswith(".") or path.name in IGNORED or not os.path.isdir(path):
+        is_folder = os.path.isdir(path)
+        is_unrequested = path.name not in names and os.path.exists(path / suffix)
+        if is_unrequested or not _is_learner_entry(path.name, is_folder):
+            continue
+        submission = learners.get_reader(path.name).submission
+        was_found = submission.files or not submission.is_empty
+        if is_folder and was_found:
             continue
         try:
-            (path / suffix).stat()  # Existing folders that were not requested are skipped.
-        except FileNotFoundError:
-            missing.append(LearnerSubmission(path.name))
+            name = _find_any_file(path) if is_folder else path.name
+            if name:
+                submission.remarks.append(translate("grade.elsewhere", lang, file=name, path=suffix))
         except OSError as error:
-            remark = translate("grade.unreadable", lang, reason=error.strerror)
-            missing.append(LearnerSubmission(path.name, remarks=[remark]))
-    return missing
+            submission.remarks.append(translate("grade.unreadable", lang, reason=error.strerror))
+
+
+def _find_any_file(folder: Path) -> str:
+    """Return the name of a file below a folder that may have been submitted, or "". Raise OSError if unreadable."""
+
+    def fail(error: OSError) -> None:
+        raise error
+
+    for _, subfolders, names in os.walk(folder, onerror=fail):
+        subfolders[:] = [name for name in subfolders if name == HIDDEN_FOLDER or _may_be_submitted(name)]
+        if candidates := sorted(filter(_may_be_submitted, names)):
+            return candidates[0]
+    return ""

@@ -94,6 +94,11 @@ class LearnerSubmission:
     is_workspace: bool = False
     used_notebooks: set[str] = field(default_factory=set, compare=False)
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether there is no file, readable or not, that could hold the learner's work."""
+        return not any((self.sessions, self.unused, self.remarks, self.predictions, self.done_keys))
+
     def extend(self, other: LearnerSubmission) -> None:
         """Add another submission of the same learner."""
         self.files += other.files

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cache
 from typing import TYPE_CHECKING, Final
 
 from hasim.course.activities.factory import build_question, build_task
@@ -33,6 +34,12 @@ def build_exam(number: int) -> tuple[Task, ...]:
 def build_test(phase: str) -> tuple[Question, ...]:
     """Build the questions of the short test for one of `PHASES`."""
     return tuple(build_question(name, table) for name, table in _select_topic(phase).items())
+
+
+@cache
+def list_test_ids() -> frozenset[str]:
+    """Return the ids of the questions in both phases of the short test."""
+    return frozenset(name for phase in PHASES for name in _select_topic(phase))
 
 
 def select_reviews(attempts: Iterable[PracticeAttempt]) -> list[ScheduledReview]:

@@ -83,6 +83,7 @@ def test_expected_files_cause_no_notice(capsys: pytest.CaptureFixture[str]) -> N
     moodle = {"Bo_1_assignsubmission_file_a.ipynb": other, "Bo_1_assignsubmission_file_b.ipynb": LESSON}
     write_class({**moodle, "roster.csv": "Bo", "grades.csv": "", "grades.html": ""})
     assert main(["grade", "class", "--roster", "class/roster.csv", "-o", "class/grades.csv"]) == 0
+    shutil.rmtree("class")
     write_class({"ann/hasim-lessons/a.ipynb": LESSON, "ann/hasim-lessons/b.ipynb": BLANK})
     assert main(["grade", "class/*/hasim-lessons"]) == 0
     assert "hasim: " not in capsys.readouterr().err
@@ -100,7 +101,7 @@ def grade_files(files: dict[str, str], capsys: pytest.CaptureFixture[str], *opti
 
 def test_exam_changes_nothing_in_the_gradebook_of_the_homework(capsys: pytest.CaptureFixture[str]) -> None:
     homework = {"ann/a.ipynb": LESSON, "bo/a.ipynb": LESSON}
-    exams = {"ann/exam.ipynb": EXAM, "ann/exam-2.ipynb": EXAM, "cy/exam.ipynb": EXAM}
+    exams = {"ann/exam.ipynb": EXAM, "ann/exam-2.ipynb": EXAM}
     status, gradebook, notices = grade_files(homework, capsys)
     assert (status, notices) == (0, [])
     notice = "hasim: work on the exam was left out; to grade it, use --exam NUMBER"
@@ -124,6 +125,32 @@ def test_lesson_submitted_instead_of_exam_is_not_zero(capsys: pytest.CaptureFixt
     assert main(["grade", "class", "--exam", "7", "--lang", "en"]) == 2
     (row,) = csv.DictReader(capsys.readouterr().out.splitlines())
     assert (row["total"], row["remarks"]) == ("", "no exam tasks in ann.ipynb")
+
+
+@pytest.mark.parametrize("exercise", ["exam/build", "before/limit"])
+def test_hand_in_without_homework_is_not_zero(exercise: str, capsys: pytest.CaptureFixture[str]) -> None:
+    status, gradebook, _ = grade_files({"ann.ipynb": dump_notebook(exercise), "bo.ipynb": LESSON}, capsys)
+    rows = [(row["total"], row["remarks"]) for row in csv.DictReader(gradebook.splitlines())]
+    assert (status, rows) == (2, [("", "no homework in ann.ipynb"), ("100", ""), ("0", "nothing submitted")])
+
+
+def test_short_test_has_columns_but_is_not_in_the_total(capsys: pytest.CaptureFixture[str]) -> None:
+    files = {"ann/a.ipynb": LESSON, "ann/b.ipynb": dump_notebook("before/limit", "after/limit")}
+    grade_files(files, capsys, "-o", "grades.csv")
+    row, _ = csv.DictReader(Path("grades.csv").read_text("utf-8-sig").splitlines())
+    assert [row[column] for column in ("before/limit", "after/limit", "total", "out of")] == ["100"] * 4
+    feedback, report = Path("grades-feedback/ann.html").read_text("utf-8"), Path("grades.html").read_text("utf-8")
+    assert "Total points: 100 of 100" in feedback
+    assert feedback.count("not part of the total") == report.count("not part of the total") == 2
+
+
+def test_feedback_of_an_absent_learner_names_no_other_file(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("roster.txt").write_text("Cy\n", encoding="utf-8")
+    _, _, notices = grade_files({"stranger.ipynb": LESSON}, capsys, "--roster", "roster.txt", "-o", "grades.csv")
+    assert "hasim: stranger: not on the roster" in notices
+    feedback = Path("grades-feedback/Cy.html").read_text("utf-8")
+    assert "no total yet" in feedback
+    assert "stranger" not in feedback
 
 
 @pytest.mark.parametrize(

@@ -79,7 +79,7 @@ def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str
         for index in range(2000)
     }
     submit(tmp_path / "class" / "eve.ipynb", [], answers | {"predict:damaged": 7})
-    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv"), "--lang", lang]) == 0
+    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv"), "--lang", lang]) == 2
     page = (tmp_path / "grades.html").read_text(encoding="utf-8")
     assert "&lt;script" in page
     assert "<script" not in page

@@ -192,16 +192,6 @@ def test_roster_without_names_is_rejected(text: str) -> None:
         parse_roster(text)
 
 
-@pytest.mark.parametrize("name", ["ann-lee.html", "Ann Lee (1).ipynb", "lesson_1_20231236_a.ipynb"])
-@pytest.mark.parametrize("is_read", [False, True])
-def test_file_that_mentions_a_learner_is_not_silently_left_out(name: str, is_read: bool) -> None:
-    roster = parse_roster("name,id\nAnn Lee,20231236\nNn,1")
-    unmatched = [LearnerSubmission("other", sources={name})] if is_read else []
-    ann, other, *_ = apply_roster(unmatched, roster, [] if is_read else [name])
-    assert name in ann.remarks[0]
-    assert other.remarks == []
-
-
 def test_roster_matches_by_name_and_then_by_id() -> None:
     roster = parse_roster('name,id\n"Lee, Ann",1\nBo,2\nBo,3\nCy,s4\nDi,5\n')
     found = [("leeann", "5"), ("Bo (3)", "3"), ("s4", ""), ("Bo", "")]
