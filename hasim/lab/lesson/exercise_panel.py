@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -44,6 +45,7 @@ from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session
 
 ActivityT = TypeVar("ActivityT", bound=Activity)
+_PARTIAL_INFIX = "/partial-"
 
 
 class FeedbackLevel(IntEnum):
@@ -111,6 +113,13 @@ def _has_frozen_attempt(activity: Activity) -> bool:
     return bool(RECORD.list_attempts(identify_attempt(activity)))
 
 
+def _find_kept_percentage(task: Task) -> int:
+    """Return the percentage of the points that the unsolved attempt in the record earns, or 0."""
+    prefix = identify_attempt(task) + _PARTIAL_INFIX
+    endings = [key.removeprefix(prefix) for key in RECORD.list_attempts(prefix)]
+    return max((int(ending) for ending in endings if re.fullmatch("[0-9]{2}", ending)), default=0)
+
+
 def _keep_best_attempt(task: Task, session: Session, result: ExerciseResult) -> None:
     """Freeze a checked attempt if it earns more than the one in the record, and discard that one.
 
@@ -118,7 +127,7 @@ def _keep_best_attempt(task: Task, session: Session, result: ExerciseResult) -> 
     record cannot replace a better attempt with a worse one.
     """
     key = identify_attempt(task)
-    partial_prefix = f"{key}/partial-"
+    partial_prefix = key + _PARTIAL_INFIX
     has_passed = bool(RECORD.get_attempt(key))
     partial_keys = RECORD.list_attempts(partial_prefix)
     text = session.dumps()
@@ -576,13 +585,22 @@ class ExercisePanel:
     def _render_grading_notes(self, task: Task, *, has_passed: bool) -> str:
         """Render the notes that say how the attempt counts for a grade."""
         keys = []
+        kept_percentage = _find_kept_percentage(task) if self.is_graded else 0
         if has_passed:
             keys.append("exercise.passed")
+        elif kept_percentage and kept_percentage > self._compute_checked_percentage(task):
+            keys.append("exercise.better_kept")
         if self.is_graded and self.was_helped:
             keys.append("exercise.assisted")
         if self.result and not task.has_solution:
             keys.append("exercise.student_copy")
-        return "".join(render_note(translate(key, self.lang)) for key in keys)
+        return "".join(render_note(translate(key, self.lang, percentage=kept_percentage)) for key in keys)
+
+    def _compute_checked_percentage(self, task: Task) -> int:
+        """Return the percentage of the points for the result that the card shows, or 0 if it shows none."""
+        if self.result is None:
+            return 0
+        return 100 if self.result else task.compute_partial_percentage(self._checked_session, self.result)
 
     def _render_goals(self) -> str:
         """Render the checklist of goals, with the marks of the last check if they still apply."""

@@ -286,8 +286,26 @@ def test_only_the_best_checked_attempt_is_kept(folder: Path, hints: bool, seed: 
             panel.board.controller.refresh()
         if not hints:
             panel.check()
-        best = max(best, grade_session("", panel.session.dumps()).points)
+        points = grade_session("", panel.session.dumps()).points
+        best = max(best, points)
         assert grade_kept_attempts(name) in ([[best]] if best else [[0], []]), action
+        if best < 100:
+            note = translate("exercise.better_kept", "en", percentage=f"{best:g}")
+            assert (note in panel.card.html) == (points < best), action
+
+
+def test_card_says_that_a_better_attempt_counts(folder: Path) -> None:
+    note = translate("exercise.better_kept", "en", percentage=83)
+    panel = open_harmed_exam_task()
+    assert note not in panel.card.html
+    panel.restart()
+    assert note in panel.card.html
+    panel.check()
+    assert note in panel.card.html
+    for entry in get_exercise("exam/protect", 4711).list_solution():
+        panel.session.apply(entry)
+    assert panel.check()
+    assert note not in panel.card.html
 
 
 def open_harmed_exam_task() -> ExercisePanel:
