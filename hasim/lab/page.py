@@ -15,7 +15,12 @@ from IPython.core.getipython import get_ipython
 
 from hasim.course.lessons.cell_kinds import CellKind, classify_data_cell
 from hasim.course.lessons.cell_parser import SHELL_MAGICS, split_magic
-from hasim.course.lessons.notebooks import back_up_sources, list_installed_cells, merge_installed_lesson
+from hasim.course.lessons.notebooks import (
+    back_up_notebook,
+    back_up_sources,
+    list_installed_cells,
+    merge_installed_lesson,
+)
 from hasim.course.lessons.updates import Notebook
 from hasim.lab import import_path, kernel
 from hasim.lab.autosave_folder import get_notebook_folder
@@ -117,6 +122,13 @@ def update_lesson(path: str, saved: Notebook) -> None:
     send_to_page(REPLY_TARGET, update)
 
 
+def keep_replaced_notebook(relative_path: str, notebook: Notebook) -> None:
+    """Back up a notebook that Continue from file is about to replace, and reply with the name of the copy."""
+    path = get_notebook_folder() / relative_path
+    backup = back_up_notebook(path.parent, Path(path.name), json.dumps(notebook).encode())
+    send_to_page(REPLY_TARGET, {"backup": backup.as_posix()})
+
+
 def choose_board(key: str) -> None:
     """Activate the Board whose tab was clicked."""
     for view in tuple(kernel.VIEWS):
@@ -186,6 +198,7 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
         connect,
         dismiss_backup,
         follow_text,
+        keep_replaced_notebook,
         mark_saved,
         reopen_board,
         report_history,

@@ -10,15 +10,15 @@ import { Signal } from "@lumino/signaling";
 import { Widget } from "@lumino/widgets";
 import { createBox, createButton, createElement, createNotice } from "../dom";
 import { FileError, isArchive, readSavedFile, type SavedNotebook } from "./backup_archive";
-import { compareCopies, findReplacedCells, hasWork, isCopyOf, parseNotebook } from "./backup_content";
+import { compareCopies, hasWork, isCopyOf, parseNotebook } from "./backup_content";
 import { checkCopies, isCopyForFile } from "./backup_copies";
 import { downloadWork } from "./backup_download";
 import { MESSAGES } from "./backup_messages";
 import { attachOfflineNotice, attachStaleNotice } from "./backup_offline";
-import { type Outcome, type RestoreTarget, restoreNotebooks } from "./backup_restore";
+import { keepReplaced, type Outcome, type RestoreTarget, restoreNotebooks } from "./backup_restore";
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
-import { getLanguage, saveNewNotebook } from "./notebooks";
+import { getLanguage } from "./notebooks";
 import { getRealPath, getUser } from "./real_file";
 import { getRecordState } from "./record_state";
 import type { LessonUpdater } from "./updates";
@@ -183,16 +183,19 @@ class Backup {
     if (await this.confirmServer()) await this.showOutcomes(await this.putInPlace(notebooks));
   }
 
-  private async putInPlace(notebooks: SavedNotebook[]): Promise<Outcome[]> {
-    const { app, panel } = this;
-    const target: RestoreTarget = {
-      contents: app.serviceManager.contents,
-      folder: PathExt.dirname(panel.context.path),
+  private get target(): RestoreTarget {
+    return {
+      contents: this.app.serviceManager.contents,
+      folder: PathExt.dirname(this.panel.context.path),
       findOpen: (path) => [...backups.values()].find((each) => each.panel.context.path === path)?.describe(),
       keepCopy: (path, content) => this.keepCopy(path, content).catch(console.warn),
+      backUp: (path, content) => this.backUp(path, content),
     };
-    const outcomes = await restoreNotebooks(target, notebooks);
-    app.shell.activateById(panel.id);
+  }
+
+  private async putInPlace(notebooks: SavedNotebook[]): Promise<Outcome[]> {
+    const outcomes = await restoreNotebooks(this.target, notebooks);
+    this.app.shell.activateById(this.panel.id);
     workRestored.emit();
     return outcomes;
   }
@@ -229,6 +232,14 @@ class Backup {
     await writeCopy(key, JSON.stringify(content));
   }
 
+  /** Have the kernel write the backup, because the server refuses hidden files. Outputs are large and hold no work. */
+  private async backUp(path: string, content: INotebookContent): Promise<boolean> {
+    const cells = content.cells.map((cell) => (cell.cell_type === "code" ? { ...cell, outputs: [] } : cell));
+    const relativePath = PathExt.relative(this.target.folder, path);
+    await this.panel.sessionContext.ready;
+    return !!(await this.connection.request("keep_replaced_notebook", relativePath, { ...content, cells }));
+  }
+
   /** Return whether the page may write to its server. A stale page already says why it may not. */
   private async confirmServer(): Promise<boolean> {
     if (await this.guard.confirmServer()) return true;
@@ -256,21 +267,14 @@ class Backup {
   /** Replace this notebook with one that has all its work. If that would lose a cell, return the file that keeps it. */
   private async load(notebook: INotebookContent): Promise<string | undefined> {
     const { content, context } = this.panel;
-    const replaced = findReplacedCells(this.model.sharedModel.toJSON(), notebook);
-    const replacedPath = replaced && (await this.saveBeside(replaced, context.path, "-original"));
+    const current = { path: context.path, content: this.model.sharedModel.toJSON() };
+    const replacedPath = await keepReplaced(this.target, current, notebook);
     getRecordState(context).load(notebook);
     await this.restore();
     content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
     this.panel.activate();
     content.scrollToItem(content.activeCellIndex, "center").catch(() => {}); // rejected if another scroll replaces it
     return replacedPath;
-  }
-
-  /** Save a notebook under an unused name in this notebook's folder, and return its path. */
-  private async saveBeside(content: INotebookContent, name: string, suffix: string): Promise<string> {
-    const { contents } = this.app.serviceManager;
-    const folder = PathExt.dirname(this.panel.context.path);
-    return saveNewNotebook(contents, folder, PathExt.basename(name, PathExt.extname(name)) + suffix, content);
   }
 
   async deleteAllCopies(): Promise<void> {

@@ -4,7 +4,7 @@ import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { Contents } from "@jupyterlab/services";
 import { isEscaping } from "./backup_archive";
-import { getLessonStem, hasWork, parseNotebook } from "./backup_content";
+import { getLessonName, hasWork, parseNotebook } from "./backup_content";
 import { type CopyKey, listCopies, readCopy } from "./backup_store";
 import { getRealPath, getUser, isFolderTemporary } from "./real_file";
 
@@ -83,13 +83,11 @@ async function listEditions(contents: Contents.IManager, folder: string): Promis
 /** Read the lessons with work that the server has in a folder and its other editions, by their paths. */
 export async function readServerLessons(contents: Contents.IManager, folder: string) {
   const lessons = new Map<string, NotebookCopy>();
-  const read = async ({ name, path }: Contents.IModel) => {
+  const read = async ({ path }: Contents.IModel) => {
     const text = await readText(contents, path);
     const content = parseNotebook(text);
-    if (!content || !hasWork(content)) return;
-    // A lesson under another name, such as that of a classmate, was put there by hand.
-    const stem = getLessonStem(content);
-    if (stem && name.startsWith(stem)) lessons.set(path, { text, content });
+    // The learner may have renamed the file, so only its metadata tells that it is a lesson.
+    if (content && hasWork(content) && getLessonName(content)) lessons.set(path, { text, content });
   };
   for (const edition of await listEditions(contents, folder)) {
     const files = await listFolder(contents, edition);

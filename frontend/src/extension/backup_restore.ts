@@ -1,4 +1,4 @@
-// Puts the notebooks of a downloaded archive back on a server. It replaces a lesson only if that loses no work.
+// Puts the notebooks of a downloaded archive back on a server. It replaces a lesson only with a later copy of it.
 
 import { PathExt } from "@jupyterlab/coreutils";
 import type { INotebookContent } from "@jupyterlab/nbformat";
@@ -35,6 +35,8 @@ export interface RestoreTarget {
   ): { content: INotebookContent; load(saved: SavedNotebook): Promise<string | undefined> } | undefined;
   /** Keep a copy in the browser of a notebook that has just been written. */
   keepCopy(path: string, content: INotebookContent): Promise<void>;
+  /** Keep a notebook that is about to be replaced in the hidden folder, and return whether that has worked. */
+  backUp(path: string, content: INotebookContent): Promise<boolean>;
 }
 
 /** Find the server's copy of the same lesson. Servers keep the course in different folders, with one for each edition. */
@@ -57,6 +59,17 @@ async function findOriginal(target: RestoreTarget, saved: SavedNotebook): Promis
 /** Save a notebook under an unused name that starts like that of `path`, in the same folder. */
 function saveBeside(target: RestoreTarget, path: string, content: INotebookContent, suffix = ""): Promise<string> {
   return saveNewNotebook(target.contents, PathExt.dirname(path), PathExt.basename(path, ".ipynb") + suffix, content);
+}
+
+/** Keep a notebook that `saved` is about to replace. If that would lose a cell, return the file that keeps it. */
+export async function keepReplaced(
+  target: RestoreTarget,
+  { path, content }: SavedNotebook,
+  saved: INotebookContent,
+): Promise<string | undefined> {
+  const isWorkSafe = !hasWork(content) || (await target.backUp(path, content));
+  const visibleCopy = isWorkSafe ? findReplacedCells(content, saved) : content;
+  return visibleCopy && saveBeside(target, path, visibleCopy, "-original");
 }
 
 async function restoreNotebook(
@@ -84,8 +97,7 @@ async function restoreNotebook(
   const inBrowser = hasWork(original.content) ? undefined : copies.get(path)?.content;
   if (inBrowser && includesWork(inBrowser, content) && !includesWork(content, inBrowser))
     return { path, kind: "newer" };
-  const replaced = findReplacedCells(original.content, content);
-  const replacedPath = replaced && (await saveBeside(target, path, replaced, "-original"));
+  const replacedPath = await keepReplaced(target, original, content);
   await target.contents.save(path, { type: "notebook", format: "json", content });
   await target.keepCopy(path, content);
   return { path, kind: "restored", replacedPath };

@@ -33,6 +33,7 @@ type Command =
 
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
+  keep_replaced_notebook: { backup: string };
   report_state: KernelReport;
   update_lesson: LessonUpdate;
   report_history: { has_own_code: boolean };

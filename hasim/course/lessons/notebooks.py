@@ -152,7 +152,7 @@ def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyRepor
         is_missing_or_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_missing_or_truncated:
             if data:
-                report.damaged[name] = _back_up(folder, name, data, ".ipynb.bak")
+                report.damaged[name] = back_up_notebook(folder, name, data)
             # Merging the lesson with itself adds the merge base that later updates need.
             _write_notebook(target, merge_lesson(installed, installed, own_tables={}).notebook)
         return
@@ -201,6 +201,14 @@ def back_up_sources(folder: Path, name: Path, merge: LessonMerge) -> str:
         return ""
     text = "\n\n---\n\n".join(merge.replaced_sources) + "\n"
     return _back_up(folder, name, text.encode(), ".txt").as_posix()
+
+
+def back_up_notebook(folder: Path, name: Path, data: bytes) -> Path:
+    """Save a notebook that is about to be replaced. Return the file's path relative to `folder`.
+
+    The suffix keeps the copy from being graded or opened as a second lesson.
+    """
+    return _back_up(folder, name, data, ".ipynb.bak")
 
 
 def _back_up(folder: Path, name: Path, data: bytes, suffix: str) -> Path:

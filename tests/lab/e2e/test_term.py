@@ -22,7 +22,6 @@ from tests.lab.e2e.test_download import (
     OUTCOMES,
     QUIZZES,
     SECOND,
-    add_work,
     answer_quiz,
     copy_course,
     download,
@@ -39,7 +38,7 @@ from tests.support.record_page import read_record
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
-EXAM = "23-exam.ipynb"
+EXAM, RENAMED = "23-exam.ipynb", "hanako.ipynb"
 
 
 def download_work(page: Any, folder: Path) -> Path:
@@ -55,12 +54,13 @@ def read_row(path: Path, *options: str) -> dict[str, str]:
 
 
 def test_one_download_has_the_homework_and_the_exam(lab_page: LabPage, tmp_path: Path) -> None:
+    from playwright.sync_api import expect
+
     home = tmp_path / "home"
     folder = home / "work" / "en"
     for edition in ("en", "ja"):
         copy_course(home / "work" / edition)
     shutil.copy(NOTEBOOKS / "en" / EXAM, folder)
-    (folder / "classmate.ipynb").write_text(add_work(f"en/{FIRST}", "classmate"), encoding="utf-8")
     with launch(lab_page, home, f"en/{FIRST}", is_binder=False) as term:
         answer_quiz(term, FIRST)
         term.page.evaluate(OPEN, f"ja/{SECOND}")
@@ -76,6 +76,7 @@ def test_one_download_has_the_homework_and_the_exam(lab_page: LabPage, tmp_path:
 
     # On another port, the browser has none of its copies.
     shutil.rmtree(home / "settings")
+    (folder / FIRST).rename(folder / RENAMED)
     with launch(lab_page, home, f"en/{EXAM}", is_binder=False) as exam:
         page = exam.page
         wait_for_rest(page)
@@ -91,12 +92,15 @@ def test_one_download_has_the_homework_and_the_exam(lab_page: LabPage, tmp_path:
         exam.save_screenshot("exam-harm")
         card.locator(".hasim-exercise-restart").click()
         verdict.wait_for(state="detached")
+        note = card.get_by_text(translate("exercise.better_kept", "en", percentage=83))
+        expect(note).to_be_in_viewport(ratio=1)
+        exam.save_screenshot("exam-better-kept")
         archive = download_work(page, tmp_path)
-        exam.wait_for_text(".hasim-backup-result", "contains: 01-failover, 23-exam, ../ja/02-status-and-logs.")
+        exam.wait_for_text(".hasim-backup-result", "contains: 23-exam, hanako, ../ja/02-status-and-logs.")
         exam.save_screenshot("download-listed")
 
     with ZipFile(archive) as files:
-        assert files.namelist() == [f"hasim-lessons/{name}" for name in (f"en/{FIRST}", f"en/{EXAM}", f"ja/{SECOND}")]
+        assert files.namelist() == [f"hasim-lessons/{name}" for name in (f"en/{EXAM}", f"en/{RENAMED}", f"ja/{SECOND}")]
     assert read_row(archive) == {**dict.fromkeys(QUIZZES.values(), "20"), "total": "40", "out of": "40"}
     practice = translate("grade.other-exam", "en", exercise="exam/protect", other=1, number=4711)
     expected = {"exam/protect": "83", "total": "83", "out of": "400", "remarks": f"{EXAM}: {practice}"}
@@ -155,6 +159,8 @@ def test_newer_archive_replaces_older_work(lab_page: LabPage, tmp_path: Path, is
             assert restore(page, new) == [f"{FIRST}: restored; the cells that it replaced are in {kept.name}"]
             assert "My own note" in kept.read_text(encoding="utf-8")
             kept.unlink()
+        [backup] = lesson.parent.glob(".hasim/replaced/*.ipynb.bak")
+        assert set() < read_record(backup)["answers"].keys() < state[2].keys()
         assert restore(page, old) == [f"{FIRST}: already up to date"]
         assert sorted(path.name for path in lesson.parent.glob("*.ipynb")) == [INDEX, FIRST, SECOND]
 
