@@ -30,7 +30,7 @@ from hasim.course.grading.submissions import find_submissions, flag_missing_subm
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.registry import PRACTICE_EXAM, list_gradable_ids
 from hasim.course.lessons.selections import build_exam
-from hasim.course.variants import select_variant
+from hasim.course.variants import Table, select_variant
 from hasim.export.templating import render_template
 from hasim.i18n import translate
 from hasim.replay.dataframes import build_frame
@@ -110,14 +110,18 @@ class ClassReport:
         -------
         pandas.DataFrame
             The columns are ``task``, ``goal``, ``learners`` (who did not meet it), ``attempted`` (who worked on the
-            task), and ``misconception`` (the id that was detected in most of these learners' work, or "").
+            task), and ``misconception`` (the id that explains this goal in most of these learners' work, or "").
         """
         worked = [grade for grade in self._grades if grade.actions and not grade.is_quiz]
         attempted = Counter(grade.exercise for grade in worked)
         groups = defaultdict(list)
         for grade in worked:
             for number, text in grade.unmet_goals:  # Group by number, because the text depends on the variant.
-                groups[grade.exercise, grade.revision, number].append((text, grade.misconception))
+                # An attempt has one misconception, which may not explain all of its unmet goals.
+                explained = self._get_misconception(grade.exercise, grade.misconception).get("unmet", ())
+                is_explained = len(grade.unmet_goals) == 1 or number in explained
+                mistake = grade.misconception if is_explained else ""
+                groups[grade.exercise, grade.revision, number].append((text, mistake))
 
         def rank(key: tuple[str, str, int]) -> tuple[int, int]:
             # Of equally frequent goals, the one whose task had fewer attempts comes first.
@@ -234,8 +238,11 @@ class ClassReport:
         return self._select_text(self._tables.get(task, {}).get("title", "")) or task
 
     def _get_hint(self, task: str, mistake: str) -> str:
-        misconceptions = self._tables.get(task, {}).get("misconceptions", {})
-        return self._select_text(misconceptions.get(mistake, {}).get("hint", ""))
+        return self._select_text(self._get_misconception(task, mistake).get("hint", ""))
+
+    def _get_misconception(self, task: str, mistake: str) -> Table:
+        misconceptions: dict[str, Table] = self._tables.get(task, {}).get("misconceptions", {})
+        return misconceptions.get(mistake, {})
 
     def _select_text(self, versions: object) -> str:
         text = str(select_variant(versions, self._lang, "crm"))

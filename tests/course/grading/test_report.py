@@ -7,7 +7,11 @@ import pytest
 
 from hasim.cli import main
 from hasim.course import get_exercise, grade_submissions, load_task
+from hasim.course.grading.autograde import SessionGrade
 from hasim.course.grading.feedback_pages import name_pages
+from hasim.course.grading.gradebook import LearnerGrades
+from hasim.course.grading.report import ClassReport
+from hasim.course.grading.runner import GradingOptions
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.replay.files.autosave_journal import ATTEMPT_KEY
 
@@ -68,6 +72,14 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
     assert (
         page.index("no extra location") < page.index("the website runs on node1") < page.index("learner02, learner03")
     )
+
+
+@pytest.mark.parametrize(("unmet", "expected"), [((4,), ["no-threshold"]), ((4, 7), ["", ""])])
+def test_misconception_is_not_blamed_for_every_unmet_goal(unmet: tuple[int, ...], expected: list[str]) -> None:
+    goals = tuple((number, f"goal {number}") for number in unmet)
+    grade = SessionGrade("ann", "exam/build", misconception="no-threshold", unmet_goals=goals, actions=("ls",))
+    report = ClassReport([LearnerGrades("ann", (grade,))], GradingOptions(7), ["exam/build"])
+    assert report.unmet_goals()["misconception"].tolist() == expected
 
 
 @pytest.mark.slow
