@@ -81,8 +81,7 @@ def is_notebook_missing(folder: Path, name: str) -> bool:
     """Return whether the notebook with a name in an autosave folder no longer exists, as after a rename."""
     if folder != get_notebook_folder() / HIDDEN_FOLDER:  # A shared folder also has the files of notebooks elsewhere.
         return False
-    stems = [notebook.stem for notebook in folder.parent.glob("*.ipynb")]
-    return all(name not in (format_autosave_name(stem), sanitize_name(stem)) for stem in stems)
+    return all(name != format_autosave_name(notebook.stem) for notebook in folder.parent.glob("*.ipynb"))
 
 
 def hash_text(text: str) -> str:

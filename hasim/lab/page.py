@@ -113,7 +113,7 @@ def dismiss_backup(file: str) -> None:
 def update_lesson(path: str, saved: Notebook) -> None:
     """Reply with a notebook, merged with the installed version of the lesson. See ``updates.ts``."""
     folder, file_name = get_notebook_folder(), Path(path).name
-    merge = merge_installed_lesson(folder, file_name, saved)
+    merge = merge_installed_lesson(folder, saved)
     if merge is None:
         return
     update = merge.notebook | {"backup": back_up_sources(folder, Path(file_name), merge)}

@@ -24,7 +24,6 @@ from hasim.course.learner.copies import Owner, RecordCopy, contains, is_session_
 from hasim.course.learner.record import MAX_SESSION_CHARACTERS, RECORD_SUFFIX, NotebookRecord
 from hasim.host_files import HostStorage, create_autosave_folder, refuse_links
 from hasim.lab.autosave_folder import AUTOSAVE_SUFFIX, get_notebook_name, get_notebook_path, is_notebook_missing
-from hasim.lab.old_autosaves import rename_old_autosaves
 
 BACKUP_SUFFIX: Final = ".backup.json"
 UNREAD_SUFFIX: Final = ".backup.unread"
@@ -47,7 +46,6 @@ class RecordFolder:
     """The files of this kernel's notebook in an autosave folder. Methods that write raise OSError on failure."""
 
     def __init__(self, path: Path) -> None:
-        rename_old_autosaves(path)
         self._path = path
         self._name = get_notebook_name(path)
         self._storage = HostStorage([get_notebook_path()])
@@ -124,7 +122,7 @@ class RecordFolder:
         return sessions
 
     def read_loose_work(self, known: Iterable[NotebookRecord]) -> RecordCopy:
-        """Collect the work that an older hasim or a kernel without the extension has left, and that `known` lacks."""
+        """Collect the work that a kernel without the extension has left, and that `known` lacks."""
         known = list(known)
         record = parse_copy(load_json(self.read(self.shared_path))).record
         files = {key: text for _, key, text in self._read_sessions()}

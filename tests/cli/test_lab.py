@@ -322,7 +322,7 @@ def test_imported_copy_masks_secrets_and_keeps_mode(opened: list[tuple[Path, str
     assert "region=eu-de" in copy.read_text(encoding="utf-8")
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
     assert parse_config(copy.read_bytes()).cib.resources == parse_config(SECRETS).cib.resources
-    copy.chmod(0o644)  # Earlier versions created the copy with this mode.
+    copy.chmod(0o644)
     assert main(["lab", "--configure", str(source)]) == 0
     assert copy.stat().st_mode & 0o777 == (0o666 if sys.platform == "win32" else 0o600)
 

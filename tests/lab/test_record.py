@@ -247,21 +247,6 @@ def test_notebooks_with_similar_names_have_separate_autosaves(tmp_path: Path, st
     assert "UNSAVED" in RecordPage(first).record["sessions"]["cell"]
 
 
-@pytest.mark.parametrize("stems", [["a.b"], ["a_b", "a.b"], ["a.b", "a_b"], ["a b", "a.b"]], ids="+".join)
-def test_autosaves_with_an_old_name_resume_in_their_own_notebook(tmp_path: Path, stems: list[str]) -> None:
-    """The notebooks are opened in the order of `stems`, and only "a.b" has work."""
-    old, new = tmp_path / "old", tmp_path / "new"  # A process looks for old names only once in each folder.
-    work(old / "a_b.ipynb", "SAVED").type_command("UNSAVED")
-    (old / "a_b.ipynb").rename(old / "a.b.ipynb")
-    old.rename(new)
-    for stem in set(stems) - {"a.b"}:
-        write_record(new / f"{stem}.ipynb", None)
-    pages = {stem: RecordPage(new / f"{stem}.ipynb") for stem in stems}
-    assert [page.backup for page in pages.values()] == [None] * len(stems)
-    assert [stem for stem, page in pages.items() if page.record] == ["a.b"]
-    assert "UNSAVED" in pages["a.b"].record["sessions"]["cell"]
-
-
 def test_index_has_the_progress_of_a_carried_notebook_and_opening_does_not_reorder_it(tmp_path: Path) -> None:
     for name in "ab":
         write_record(tmp_path / f"{name}.ipynb", NotebookRecord(answers={f"done:{name}": True}).to_json())

@@ -49,7 +49,7 @@ def find_words(data: object) -> set[str]:
 
 
 def remove_version(data: object) -> object:
-    """Return a record as the previous version of hasim wrote it."""
+    """Return a record without its version vector, like the one that kernels without the extension share."""
     if not isinstance(data, dict):
         return data
     return {name: value for name, value in data.items() if name not in ("changes", "checksum")}
@@ -75,14 +75,14 @@ class Classroom(RuleBasedStateMachine):
     def teardown(self) -> None:
         shutil.rmtree(self.root)
 
-    @initialize(kind=st.sampled_from(["empty", "record", "old record"]))
+    @initialize(kind=st.sampled_from(["empty", "record", "unversioned"]))
     def make_handout(self, kind: str) -> None:
         """The instructor tries the notebook at the path that Ann will use, and then goes on to solve it."""
         path = self.root / "home" / "a.ipynb"
         page = RecordPage(path)
         if kind != "empty":
             page.type_command("handout_0_")
-        self.handout = remove_version(page.record) if kind == "old record" else page.record
+        self.handout = remove_version(page.record) if kind == "unversioned" else page.record
         page.type_command("solution_0_")
         page.save()
         self.hand_out("home", "a.ipynb", "ann", ())
@@ -287,8 +287,8 @@ class Classroom(RuleBasedStateMachine):
         self.crash(())
 
     @rule(changes=CHANGES)
-    def update_hasim(self, changes: Changes) -> None:
-        """Convert the files to those that the previous version of hasim would have left."""
+    def work_without_extension(self, changes: Changes) -> None:
+        """Leave the work only in the files that a kernel without the extension writes, and drop its version vector."""
         self.work(changes)
         path, work = self.page.path, self.page.keeper._record
         folder = path.parent / ".hasim"

@@ -62,7 +62,7 @@ function getVersion({ metadata: { hasim_record: record } }: INotebookContent): R
 export function includesWork(notebook: INotebookContent, other: INotebookContent): boolean {
   if (!hasWork(other)) return true;
   const version = getVersion(notebook);
-  const counts = Object.entries(getVersion(other)); // a record from an older hasim has none
+  const counts = Object.entries(getVersion(other)); // an edited or damaged record may have none
   return counts.length > 0 && counts.every(([writer, count]) => Number(version[writer]) >= Number(count));
 }
 

@@ -6,7 +6,7 @@ const MAX_AGE_MS = 30 * 24 * 60 * 60 * 1000;
 
 /**
  * Each kernel has its own copy, so a fresh lesson or a forgotten tab cannot overwrite other work.
- * `fileTime` is the modification time of the file that the copy continues. Older copies lack it.
+ * `fileTime` is the modification time of the file that the copy continues.
  */
 export type CopyKey = [user: string, path: string, kernelId: string, savedAt: number, fileTime: string];
 

@@ -7,13 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import PurePath
 
 from hasim.course.learner.copies import RecordCopy, choose_record
-from hasim.course.learner.record import (
-    RECORD_SUFFIX,
-    NotebookRecord,
-    compute_digest,
-    format_autosave_name,
-    sanitize_name,
-)
+from hasim.course.learner.record import RECORD_SUFFIX, NotebookRecord, compute_digest, format_autosave_name
 from hasim.host_files import HIDDEN_FOLDER
 
 SESSION_SUFFIX, NOTEBOOK_SUFFIX = ".jsonl", ".ipynb"
@@ -53,9 +47,8 @@ def select_work(files: Sequence[SubmittedFile], notebooks: Sequence[PurePath]) -
 
 def _resume_notebook(notebook: SubmittedFile, autosaves: Sequence[SubmittedFile]) -> list[SubmittedFile]:
     """Return a notebook with the work that it would resume, followed by the Boards' files that have that work."""
-    stem = notebook.path.stem
-    prefixes = f"{format_autosave_name(stem)}.", f"{sanitize_name(stem)}."  # The second is that of earlier versions.
-    journals = [file.copy for file in autosaves if file.kind == RECORD_SUFFIX and file.path.name.startswith(prefixes)]
+    prefix = f"{format_autosave_name(notebook.path.stem)}."
+    journals = [file.copy for file in autosaves if file.kind == RECORD_SUFFIX and file.path.name.startswith(prefix)]
     chosen = choose_record(notebook.copy, journals).chosen
     work = notebook.work if chosen is notebook.copy else chosen.record
 

@@ -141,7 +141,7 @@ def _parse_record(data: Any) -> RecordCopy:
     changed_at = data.get("changed_at")
     record = replace(record, changes=claimed, changed_at=changed_at if type(changed_at) is int else 0)
     if not claimed or data.get("checksum") != record.compute_checksum():
-        record = reset_history(record)  # It was written by an older hasim, edited, or damaged.
+        record = reset_history(record)  # It was written without the extension, edited, or damaged.
     return RecordCopy(record, is_damaged=is_damaged, claimed=claimed, saved=parse_version(data.get("saved")))
 
 

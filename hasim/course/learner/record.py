@@ -159,10 +159,7 @@ def sanitize_name(name: str) -> str:
 
 
 def format_autosave_name(stem: str) -> str:
-    """Return the start of the names of a notebook's autosave files, which differs for "a.b" and "a_b".
-
-    Earlier versions used `sanitize_name` alone.
-    """
+    """Return the start of the names of a notebook's autosave files, which differs for "a.b" and "a_b"."""
     name = sanitize_name(stem)
     return name if name == stem else f"{name}~{compute_digest(stem)[:8]}"
 

@@ -175,15 +175,15 @@ def _write_notebook(path: Path, notebook: Notebook) -> None:
     write_text(str(path), json.dumps(notebook, ensure_ascii=False, indent=1) + "\n")
 
 
-def merge_installed_lesson(folder: Path, file_name: str, saved: Notebook) -> LessonMerge | None:
+def merge_installed_lesson(folder: Path, saved: Notebook) -> LessonMerge | None:
     """Merge a notebook in `folder` with the installed version of its lesson. Return None if there is none.
 
     The text of an instructor's lesson is that of the compiled file in the same folder.
     """
     from hasim.course.lessons.updates import merge_lesson  # Slow to import, and a Board does not need it.
 
-    # The name is "EDITION/LESSON", such as "en-pcs/01-failover". An earlier build has none, so its path is used.
-    name = Path(saved["metadata"]["hasim"].get("name") or Path(folder.name, file_name))
+    # The name is "EDITION/LESSON", such as "en-pcs/01-failover".
+    name = Path(saved["metadata"]["hasim"].get("name") or "")
     if LANGUAGE_KEY in saved["metadata"]:  # Only an instructor's notebook has this key.
         for lesson in list_own_lessons(folder):
             if name.stem in lesson.notebooks:

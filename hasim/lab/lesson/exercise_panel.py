@@ -109,10 +109,6 @@ def _find_passed_attempt(task: Task) -> str:
     return ""
 
 
-def _has_frozen_attempt(activity: Activity) -> bool:
-    return bool(RECORD.list_attempts(identify_attempt(activity)))
-
-
 def _find_kept_percentage(task: Task) -> int:
     """Return the percentage of the points that the unsolved attempt in the record earns, or 0."""
     prefix = identify_attempt(task) + _PARTIAL_INFIX
@@ -208,8 +204,6 @@ class ExercisePanel:
         self._set_result(result)
         if self.result:
             self._progress.mark_done()
-        elif result is not None and isinstance(exercise, Task) and not _has_frozen_attempt(self.exercise):
-            self._freeze_attempt(result)  # Earlier versions kept only the attempts that passed.
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
         if self._needs_auto_check and self.session.history:

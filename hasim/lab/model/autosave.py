@@ -26,7 +26,6 @@ from hasim.lab.model.branches import BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import ObservableBoardState
 from hasim.lab.notebook import get_cell_id, get_parent_message
-from hasim.lab.old_autosaves import rename_old_autosaves
 from hasim.lab.record import RECORD
 from hasim.replay.files import autosave_journal
 from hasim.replay.log.inputs import CHECKSUM_KEY
@@ -370,35 +369,18 @@ def choose_autosave_path(setting: bool | str | None, header: Mapping[str, Any]) 
     folder = get_autosave_folder(setting)
     if folder is None:
         return None
-    rename_old_autosaves(folder)
     cell, run = _identify_cell(header)
     last_run, board_count = _boards_per_cell.get(cell, ("", 0))
     number = board_count + 1 if run == last_run else 1
     _boards_per_cell[cell] = (run, number)
     counter = "" if number == 1 else f"-{number}"
-    name, key = get_notebook_name(folder), f"{cell}{counter}"
-    path = folder / f"{name}.{key}{AUTOSAVE_SUFFIX}"
-    # A session that was saved under the plain name stays there, but only for its own exam.
-    if "exam" in header and _read_exam_number(path, key) != header["exam"]:
-        exam_cell = hash_text(f"{cell} exam {header['exam']}")
-        path = folder / f"{name}.{exam_cell}{counter}{AUTOSAVE_SUFFIX}"
+    if "exam" in header:
+        cell = hash_text(f"{cell} exam {header['exam']}")
+    path = folder / f"{get_notebook_name(folder)}.{cell}{counter}{AUTOSAVE_SUFFIX}"
     with suppress(OSError):  # an error is reported when the file is written
         if folder.name == HIDDEN_FOLDER:
             create_autosave_folder(folder)
     return str(path)
-
-
-def _read_exam_number(path: Path, record_key: str) -> object:
-    """Return the exam number of the session that a Board with this autosave file would resume, or None."""
-    text = ""
-    with suppress(OSError):
-        text = HostStorage().read(str(path))
-    if RECORD.is_connected:
-        text = RECORD.get_session(record_key, text)
-    with suppress(SessionError):
-        if contents := autosave_journal.parse_journal(text):
-            return contents.header.get("exam")
-    return None
 
 
 def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:

@@ -158,11 +158,7 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
 
 
 @pytest.mark.parametrize("is_connected", [True, False])
-@pytest.mark.parametrize("has_plain_name", [True, False])
-@pytest.mark.exhaustive(sample=2)
-def test_each_exam_number_keeps_its_own_work(
-    folder: Path, monkeypatch: pytest.MonkeyPatch, is_connected: bool, has_plain_name: bool
-) -> None:
+def test_each_exam_number_keeps_its_own_work(folder: Path, monkeypatch: pytest.MonkeyPatch, is_connected: bool) -> None:
     def open_task(number: int) -> ExercisePanel:
         autosave._boards_per_cell.clear()
         panel = exercise("exam/build", lang="en", hints=False, exam=number)
@@ -172,11 +168,7 @@ def test_each_exam_number_keeps_its_own_work(
 
     monkeypatch.setattr(autosave, "get_cell_id", lambda: "task-1")
     monkeypatch.setattr(RECORD, "is_connected", is_connected)
-    with monkeypatch.context() as patch:
-        if has_plain_name:  # Earlier versions saved every exam under the name of its cell.
-            patch.setattr(autosave, "_read_exam_number", lambda *_: 7)
-        open_task(7).session.run("node1", "echo 7")
-    for number in (4711, 1):
+    for number in (7, 4711, 1):
         open_task(number).session.run("node1", f"echo {number}")
     for number in (7, 4711, 1):
         assert re.findall(r"echo (\d+)", open_task(number).session.dumps()) == [str(number)]
@@ -328,16 +320,6 @@ def test_exam_card_names_the_harm_and_keeps_the_points_after_start_over(folder: 
     panel.session.run(panel.session.nodes[0], "crm_mon -1")
     panel.check()
     assert translate("exercise.passed", "en") not in panel.card.html
-    assert grade_kept_attempts("exam/protect", 4711) == [83]
-
-
-@pytest.mark.exhaustive
-def test_result_that_an_earlier_version_has_checked_is_kept_on_opening(folder: Path) -> None:
-    open_harmed_exam_task()
-    RECORD.discard_attempt(*RECORD.list_attempts("exam/protect"))
-    RECORD.reset()
-    assert grade_kept_attempts("exam/protect", 4711) == []
-    open_harmed_exam_task().restart()
     assert grade_kept_attempts("exam/protect", 4711) == [83]
 
 
