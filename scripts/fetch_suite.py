@@ -1,7 +1,7 @@
 """Download Pacemaker's scheduler regression suite at a pinned commit.
 
     python -m scripts.fetch_suite          # the cases that the tests require (tests/data/conformance.json)
-    python -m scripts.fetch_suite --all    # every case
+    python -m scripts.fetch_suite --all    # every case that Pacemaker's own runner lists
 
 The files keep Pacemaker's license and are written to the reference folder (see CONTRIBUTING.md).
 """
@@ -23,24 +23,28 @@ COMMIT = "0a519a6e6b1663bb655b3f81afffff70529c50c4"  # Later than Pacemaker 3.0.
 ARCHIVE_URL = "https://github.com/ClusterLabs/pacemaker/archive/{}.tar.gz"
 KINDS = ("xml", "summary", "scores", "exp", "dot")
 """The folders of the suite, which hold the inputs and the expected summaries, scores, and graphs."""
+CASE = re.compile(r'^ *SchedulerTest\("([^"]+)"', re.MULTILINE)
+"""A pattern that matches the cases in the suite's runner script. The folders also have inputs that it never runs."""
 ARGUMENTS = re.compile(r'SchedulerTest\("([^"]+)",[^\n]*(\[[^][\n]*\])\)')
 """A pattern that matches the cases with extra options in the suite's runner script."""
 
 
 def fetch(address: str, folder: Path, wanted: Collection[str] = ()) -> int:
     """Extract the `wanted` cases (by default, all) from a source archive into `folder`, and return the count."""
-    count, arguments = 0, {}
-    folder.mkdir(parents=True, exist_ok=True)
     with urlopen(address, timeout=120) as response, tarfile.open(fileobj=io.BytesIO(response.read())) as archive:
-        for path, text in _iter_files(archive):
-            if path.match("cts/cts-scheduler.in"):
-                matches = ARGUMENTS.findall(text.decode())
-                arguments = {name: json.loads(words) for name, words in matches if not wanted or name in wanted}
-            elif path.match("cts/scheduler/*/*") and path.parent.name in KINDS and (not wanted or path.stem in wanted):
-                target = folder / path.parent.name / path.name
-                target.parent.mkdir(parents=True, exist_ok=True)
-                target.write_bytes(text)
-                count += path.suffix == ".xml"
+        files = {path: text for path, text in _iter_files(archive) if "cts" in path.parts}
+    runner = next((text.decode() for path, text in files.items() if path.match("cts/cts-scheduler.in")), "")
+    names = {name for name in CASE.findall(runner) if not wanted or name in wanted}
+
+    count = 0
+    folder.mkdir(parents=True, exist_ok=True)
+    for path, text in files.items():
+        if path.match("cts/scheduler/*/*") and path.parent.name in KINDS and path.stem in names:
+            target = folder / path.parent.name / path.name
+            target.parent.mkdir(exist_ok=True)
+            target.write_bytes(text)
+            count += path.suffix == ".xml"
+    arguments = {name: json.loads(words) for name, words in ARGUMENTS.findall(runner) if name in names}
     (folder / "args.json").write_text(json.dumps(arguments, indent=1) + "\n")
     return count
 

@@ -13,17 +13,21 @@ from scripts import fetch_suite
 from scripts.fetch_suite import fetch
 
 SCRIPT = """#!@PYTHON@
-        SchedulerTest("simple", "Start"),
+        SchedulerTest("simple",
+                      "Start"),
         SchedulerTest("dated", "At a time (with [brackets])", ["-t", "2005-020"]),
         SchedulerTest("other", "At another", ["-t", "2005-021"]),
+        # SchedulerTest("disabled", "Commented out", ["-t", "2005-022"]),
 """
 FILES = {
-    "cts/cts-scheduler.in": SCRIPT,
     "cts/scheduler/xml/simple.xml": "<cib/>",
     "cts/scheduler/xml/dated.xml": "<cib/>",
     "cts/scheduler/xml/other.xml": "<cib/>",
     "cts/scheduler/exp/dated.exp": "<transition_graph/>",
     "cts/scheduler/Makefile.am": "",
+    "cts/scheduler/xml/disabled.xml": "<cib/>",
+    "cts/scheduler/xml/unlisted.xml": "<cib/>",
+    "cts/cts-scheduler.in": SCRIPT,
     "lib/pengine/unpack.c": "",
 }
 
@@ -43,7 +47,7 @@ def list_files(folder: Path) -> set[str]:
     return {each.relative_to(folder).as_posix() for each in folder.rglob("*") if each.is_file()}
 
 
-def test_all_cases_are_fetched_by_default(tmp_path: Path) -> None:
+def test_cases_that_the_runner_lists_are_fetched_by_default(tmp_path: Path) -> None:
     suite = tmp_path / "suite"
     assert fetch(create_archive(tmp_path), suite) == 3
     assert list_files(suite) == {"args.json", "xml/simple.xml", "xml/dated.xml", "xml/other.xml", "exp/dated.exp"}
@@ -72,6 +76,6 @@ def test_command_fails_until_suite_is_complete(
         with pytest.raises(SystemExit, match=r"^1$"):
             run(url)
         assert message in capsys.readouterr().err
-    run(create_archive(tmp_path, {f"cts/scheduler/{kind}/dated.{kind}": "" for kind in fetch_suite.KINDS}))
+    run(create_archive(tmp_path, FILES | {f"cts/scheduler/{kind}/dated.{kind}": "" for kind in fetch_suite.KINDS}))
     run(missing)
     assert "already" in capsys.readouterr().out
