@@ -676,13 +676,15 @@ class Session(Replay):
                 pause_before_kill(draft, resource, node)
             ConfigEditor(draft, {}).perform({"verb": "kill", "target": resource, "node": node})
 
-    def cleanup(self, resource: str, node: str | None = None, *, settle: bool = True, tools: str = CRM) -> None:
-        """Clear the fail counts and failed operations of a resource.
+    def cleanup(
+        self, resource: str | None = None, node: str | None = None, *, settle: bool = True, tools: str = CRM
+    ) -> None:
+        """Clear the fail counts and failed operations of a resource, or of all resources.
 
         Parameters
         ----------
-        resource : str
-            Id of a primitive, group, clone, or bundle.
+        resource : str, optional
+            Id of a primitive, group, clone, or bundle. By default, all resources.
         node : str, optional
             Node whose failures to clear. By default, all nodes.
         settle : bool, default True
@@ -1072,7 +1074,7 @@ class Session(Replay):
             if settle:
                 draft.apply(SettleAction(is_quick=True))
 
-    def _perform(self, verb: str, target: str, settle: bool, **arguments: Any) -> None:
+    def _perform(self, verb: str, target: str | None, settle: bool, **arguments: Any) -> None:
         with self._record(settle) as draft:
             ConfigEditor(draft, {}).perform({"verb": verb, "target": target, **arguments})
 
@@ -1972,7 +1974,7 @@ class Session(Replay):
         >>> session = Session("tutorial")
         >>> _ = session.run("node1", "crm -w resource stop web")
         >>> session.remedies("httpd")[0].commands
-        ('crm resource meta web set target-role Started',)
+        ('crm resource start web',)
         """
         from hasim.explain.advice.repairs import RepairAdvisor
         from hasim.explain.live.subject import needs_setup

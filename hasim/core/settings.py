@@ -29,7 +29,7 @@ from hasim.data import load_toml
 from hasim.i18n import translate
 
 PREFERENCE_SCORE: Final = 100
-"""The score of a preferred node, unless the resource already prefers a node by another score."""
+"""The score of a preferred node for each primitive, unless the resource already prefers a node by another score."""
 _Method = TypeVar("_Method", bound=Callable[..., Any])
 
 
@@ -358,5 +358,7 @@ def _write_preference(cib: Cib, target: Element, node: str | None) -> Cib:
     cib = configuration.remove_constraints(cib, [each.id for each in preferences])
     if node is None:
         return cib
-    score = parse_score(preferences[0].get("score")) if preferences else PREFERENCE_SCORE
+    # A group adds up the scores of its members, so this is what they would have if each had been given the setting.
+    default_score = PREFERENCE_SCORE * max(1, len(target.all("primitive")))
+    score = parse_score(preferences[0].get("score")) if preferences else default_score
     return configuration.add_location(cib, top.id, node, score, "en")

@@ -200,8 +200,8 @@ class Board(widgets.Box):  # type: ignore[misc]
         """Make a resource fail. See :meth:`hasim.session.Session.kill` for the parameters."""
         self.controller.kill(resource, node)
 
-    def cleanup(self, resource: str, node: str | None = None) -> None:
-        """Clear the failures of a resource. See :meth:`hasim.session.Session.cleanup` for the parameters."""
+    def cleanup(self, resource: str | None = None, node: str | None = None) -> None:
+        """Clear the failures of one or all resources. See :meth:`hasim.session.Session.cleanup` for the parameters."""
         self.controller.cleanup(resource, node)
 
     def move(self, resource: str, node: str, force: bool = False) -> None:
@@ -350,6 +350,9 @@ class Board(widgets.Box):  # type: ignore[misc]
 
     def _ipython_display_(self) -> None:
         """Display the Board: as a picture in a batch run, and otherwise in the dock or below the cell."""
+        if self.comm is None:
+            display_output({"text/plain": translate("board.closed", self.lang)})
+            return
         self._has_placeholder = True
         view = self.view
         DOCK.add(view)

@@ -119,6 +119,15 @@ def test_closed_board_is_collected_while_its_session_lives(start: Session, tmp_p
     assert kernel.get_session() is session
 
 
+def test_closed_board_says_so_when_displayed(start: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    outputs: list[dict[str, str]] = []
+    monkeypatch.setattr("hasim.lab.board.display_output", outputs.append)
+    board = Board(start.fork(""), autosave=False)
+    board.close()
+    board._ipython_display_()
+    assert outputs == [{"text/plain": "This Board is closed. To show its cluster again, create a new Board."}]
+
+
 def test_unreferenced_board_is_garbage_collected(start: Session) -> None:
     gc.collect()
     before = len(kernel.VIEWS)

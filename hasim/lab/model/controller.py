@@ -175,13 +175,14 @@ class BoardController(ObservableBoardState):
         """Call `Session.heal` and show the result."""
         self._apply(lambda: self.session.heal(settle=False))
 
-    def cleanup(self, resource: str, node: str | None = None) -> None:
+    def cleanup(self, resource: str | None = None, node: str | None = None) -> None:
         """Call `Session.cleanup` and show the result."""
 
         def clean_up() -> None:
             self.session.cleanup(resource, node, settle=False, tools=self.tools)
             if not any(isinstance(record, CleanupRecord) for record in self.session.history[-1].records):
-                self.outcome.reply = translate("board.cleanup.nothing", self.lang, resource=resource)
+                key = "board.cleanup.nothing" if resource else "board.cleanup.nothing.all"
+                self.outcome.reply = translate(key, self.lang, resource=resource)
 
         self._apply(clean_up)
 

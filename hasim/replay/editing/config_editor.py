@@ -188,8 +188,9 @@ class ConfigEditor:
         if cib.constraints != self.cib.constraints:
             # Create it stopped, together with its constraints, and start it afterward.
             self.commit(write_setting(cib, _TARGET_ROLE, "Stopped", id))
-            cib = write_setting(self.cib, _TARGET_ROLE, "Started", id)
-        self.commit(cib)
+            self._run_template("build.start", target=id)
+        else:
+            self.commit(cib)
 
     def _run_template(self, key: str, **arguments: str) -> None:
         session = self._session

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.errors import SessionError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
@@ -116,10 +117,14 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
     """
     verb = get_action(call["verb"], lang)
     name = call["target"]
+    node = call.get("node")
     if verb.name == "kill":
-        return _build_kill(world, name, call.get("node"), lang)
+        return _build_kill(world, name, node, lang)
     template = verb.forced_command if call.get("force") and verb.forced_command else verb.command
-    if verb.target == "node":
+    if verb.name == "cleanup" and name is None:  # All resources.
+        name = ""
+        template = "cluster.cleanup-node" if node else "cluster.cleanup"
+    elif verb.target == "node":
         check_name("node", name, world.machines, lang)
     else:
         movable = get_movable(world, name, lang)
@@ -133,17 +138,16 @@ def build_command(world: World, call: Mapping[str, Any], lang: str) -> tuple[str
         return name, verb.line
     if not template:
         raise SessionError(f'"{verb.name}" is a fault, and not a command')
-    if call.get("node") is not None or "node" in verb.required:
-        check_name("node", call.get("node"), world.machines, lang)
+    if node is not None or "node" in verb.required:
+        check_name("node", node, world.machines, lang)
     arguments = {key: str(call.get(key) or "") for key in verb.arguments}
     return build_admin_command(world, template, call.get("tools", LOW), lang, target=name, **arguments)
 
 
 def _has_member_with_role(world: World, name: str, lang: str) -> bool:
     """Return whether a member of a group or a clone has a target-role of its own."""
-    element = get_resource(world, name, lang).element
-    members = [*element.all("group"), *element.all("primitive")]
-    return any(pair.get("name") == "target-role" for member in members for pair in member.walk())
+    members = get_resource(world, name, lang).element.all("group", "primitive")
+    return any(find_pairs(member, "meta_attributes", "target-role", deep=True) for member in members)
 
 
 def _build_kill(world: World, resource: str, node: str | None, lang: str) -> tuple[str, str]:

@@ -184,7 +184,7 @@ def test_failback_needs_preference() -> None:
     session.power("node1", on=True)
     assert "this tie gives it no reason to move" in str(session.what_if(stickiness=0))
     assert "two_node" in session.what_if(no_quorum_policy="stop").explanation
-    assert "INFINITY, compared with 100 on node1" in str(session.what_if(preferred_node="node1"))
+    assert "INFINITY, compared with 200 on node1" in str(session.what_if(preferred_node="node1"))
     assert session.what_if(stickiness=0, preferred_node="node1").alternative.running()["httpd"] == ["node1"]
 
 
