@@ -18,6 +18,7 @@ from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.records import OperationResultRecord, PanicRecord, WatchdogRecord
+from hasim.simulator.stack.status.service_availability import find_services
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.runtime.shell_runner import run_line
 from hasim.util.execution_budget import BudgetExceeded, limit_execution
@@ -51,6 +52,13 @@ def list_leaves(world: World, resource: str) -> list[Primitive]:
     """Return the primitives of a resource according to the present CIB, or [] if no node runs the cluster."""
     view = find_viewpoint(world)
     return resolve_primitives(unpack_now(view.cib, world), resource) if view else []
+
+
+def find_promoted(world: World) -> dict[str, list[str]]:
+    """Map each running primitive to the nodes on which it is actually promoted, regardless of the CIB status."""
+    parts = [part for service in find_services(world) for part in service.parts]
+    machines = [machine for machine in world.machines.values() if machine.on]
+    return {part.id: [machine.name for machine in machines if part.is_promoted(machine)] for part in parts}
 
 
 def list_start_steps(node: str) -> list[TrialStep]:
@@ -109,10 +117,11 @@ class _LimitedSimulation(Simulation):
         return super().step()
 
 
-def run_trial(world: World, steps: Iterable[TrialStep], *, quick: bool = False) -> Trial:
+def run_trial(world: World, steps: Iterable[TrialStep], *, quick: bool = False, is_pasted: bool = False) -> Trial:
     """Run steps on a copy of the world until one fails. The cluster settles after each, and once if there are none.
 
-    With `quick`, it does not wait for the monitors that will find nothing new.
+    With `quick`, it does not wait for the monitors that will find nothing new. With `is_pasted`, it settles only after
+    a power-on and at the end.
     """
     sim = _LimitedSimulation(world)
     steps = list(steps)
@@ -125,8 +134,9 @@ def run_trial(world: World, steps: Iterable[TrialStep], *, quick: bool = False) 
             result = run_line(sim, node or _choose_node(sim), line)
             if result.exit:
                 return Trial(sim.freeze(), has_succeeded=False)
-        _settle(sim, quick=quick)
-    if not steps:
+        if not (is_pasted and line):
+            _settle(sim, quick=quick)
+    if is_pasted or not steps:
         _settle(sim, quick=quick)
     return Trial(sim.freeze(), has_succeeded=True)
 

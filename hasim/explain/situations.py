@@ -14,7 +14,7 @@ Situation: TypeAlias = Literal[
     "unmanaged", "unmanaged.down", "unmanaged.reported", "unmanaged.unknown",
     "unpromoted", "unpromoted.reported", "unpromoted.unknown", "waiting", "waiting.promotion", "waiting.unknown",
     "instance", "instance.stops", "instance.unknown", "stalled", "stalled.unknown",
-    "failed", "undetected", "failure-ignored", "undetermined", "undetermined.promotion",
+    "failed", "undetected", "crash-loop", "failure-ignored", "undetermined", "undetermined.promotion",
     # Nodes and the cluster
     "node", "node-busy", "node-idle", "node-fencing", "node-unknown", "missing",
     "no-cluster", "no-cluster.starting", "electing", "electing.blocked",

@@ -100,7 +100,8 @@ class RepairProposer:
                 prepared[step_key] = replace(remedy, changes=_append_step(prepared.get(step_key), steps[0]))
             else:
                 prepared.setdefault(steps, replace(remedy, changes=steps))
-        return sorted(prepared.values(), key=_rank_candidate)
+        candidates = sorted(prepared.values(), key=_rank_candidate)
+        return [_join_cleanups(remedy, candidates) for remedy in candidates]
 
     def _join_repairs(self, repairs: Sequence[RemedyChange], known: Remedy | None) -> RemedyChange:
         """Return the first manual repair, worded for all nodes that need it, including those of a known remedy."""
@@ -121,8 +122,7 @@ class RepairProposer:
             return step.key
         if self._viewpoint is None and step.key in ("start-node", "power-on"):  # No node runs the cluster.
             return "start"
-        # A clone needs its instance on every node. With only one, it has nowhere to fail over to.
-        if step.key == "cleanup" and any(leaf.in_clone for leaf in list_leaves(self._world, step.fields["resource"])):
+        if step.key == "cleanup":  # After a cleanup on only one node, there may be nowhere to fail over to.
             return f"cleanup {step.fields['resource']}"
         return ""
 
@@ -244,6 +244,16 @@ def _rank_candidate(remedy: Remedy) -> int:
     return 1 if keys == {"cleanup"} else 2
 
 
+def _join_cleanups(remedy: Remedy, candidates: Sequence[Remedy]) -> Remedy:
+    """Replace the cleanups of a resource on several nodes with one, unless it needs a repair on another node."""
+    first, *others = remedy.changes
+    if not others or any((step.key, step.target) != ("cleanup", first.target) for step in remedy.changes):
+        return remedy
+    if any(each.is_manual and each.changes[0].target == first.target for each in candidates):
+        return remedy
+    return replace(remedy, changes=(changes.clean_up_everywhere(first.fields["resource"]),))
+
+
 def _append_step(known: Remedy | None, step: RemedyChange) -> tuple[RemedyChange, ...]:
     """Return the steps of a known remedy followed by another one, without repeating a step or a command."""
     if known is None:
@@ -264,6 +274,6 @@ def _is_promising(remedy: Remedy, explanation: Explanation) -> bool:
     """Return whether a further change is worth trying: it undoes a request or a failure, or moves what runs."""
     is_new = all(remedy.changes != known.changes for known in explanation.remedies)
     is_own = any(remedy.changes[0] in cause.remedies for cause in explanation.causes)
-    is_undoing = remedy.changes[0].key in ("cleanup", "start", "online", "manage")
+    is_undoing = remedy.changes[0].category in ("cleanup", "start", "online", "manage")
     moves_healthy_resource = is_own and not explanation.is_problem
     return is_new and not remedy.is_manual and (is_undoing or moves_healthy_resource)

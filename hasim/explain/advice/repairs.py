@@ -128,7 +128,7 @@ class RepairAdvisor:
         name = explanation.primitive
         outsider = self._find_second_copy(name, view)
         if outsider:  # Earlier failures have nothing to do with a split brain.
-            remedies.sort(key=lambda remedy: remedy.changes[0].key == "cleanup")
+            remedies.sort(key=lambda remedy: remedy.changes[0].category == "cleanup")
             return self._end_split_brain(name, outsider, view) + remedies
         # Look for a longer stop timeout that keeps a related fencing from recurring.
         missing = {node for node in list_cause_nodes(explanation.causes) if node not in view.members}
@@ -245,7 +245,8 @@ class RepairAdvisor:
             # The second part is the best remedy for the problem that remains.
             follow_ups = self._list_follow_ups(trial, after)
             if after.is_problem:
-                first_steps.append(replace(tried, is_partial=True))
+                first_step = replace(tried, is_partial=True)
+                first_steps.append(self._tester.add_effects(first_step, trial, explanation.primitive))
             if not follow_ups:
                 continue
             follow_up = follow_ups[0]

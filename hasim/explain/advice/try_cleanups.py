@@ -10,6 +10,7 @@ from shlex import quote
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.node import Node
 from hasim.core.resource import Group, Primitive
@@ -217,11 +218,8 @@ def _find_operation(leaf: Primitive, failed: OperationResultRecord) -> Element |
 
 
 def _find_default_timeout(cib: Cib) -> str | None:
-    for block in cib.configuration.all("op_defaults"):
-        for pair in block.walk():
-            if pair.get("name") == "timeout":
-                return pair.get("value")
-    return None
+    matches = find_pairs(cib.op_defaults, "meta_attributes", "timeout")
+    return matches[0].value if matches else None
 
 
 def _choose_timeout_s(current: str | None) -> int:

@@ -1,8 +1,8 @@
 """Try repairs on copies of a simulated cluster.
 
-A repair passes if its commands succeed, the problem is gone once the cluster has settled, no healthy node has been
-fenced, and the result passes `hasim.explain.remedies.gate`. A repair with a manual step is tried only up to that step,
-and the scheduler judges the rest.
+A repair passes if its commands succeed, also when they are pasted at once, the problem is gone once the cluster has
+settled, no healthy node has been fenced, and the result passes `hasim.explain.remedies.gate`. A repair with a manual
+step is tried only up to that step, and the scheduler judges the rest.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from hasim.explain.advice.try_side_effects import assess_trial, list_restarts
 from hasim.explain.cluster_copy import (
     Trial,
     TrialStep,
+    find_promoted,
     list_leaves,
     list_mistakes,
     list_start_steps,
@@ -31,11 +32,12 @@ from hasim.explain.context import Context
 from hasim.explain.explanation import NODE_SITUATIONS, Explanation
 from hasim.explain.live.outage import explain_outage, is_website_up
 from hasim.explain.live.subject import explain_stopped_cluster, explain_subject
-from hasim.explain.remedies import Remedy, RemedyChange, SideEffect, changes
+from hasim.explain.remedies import Remedy, RemedyChange, changes
 from hasim.explain.remedies.gate import Protection, add_warning
 from hasim.explain.remedies.remedy import find_side_effects
 from hasim.explain.runtime_facts import create_scheduler, unpack_now
 from hasim.explain.scheduling.transition_prediction import (
+    Placement,
     is_active_on,
     select_instances,
 )
@@ -47,6 +49,8 @@ from hasim.simulator.stack.world import World
 
 MIN_GAIN_MS = 1000
 """The time that a cleanup must save to be better than waiting for the cluster."""
+_PAUSES: Final = ("", " && crm_resource --wait", " && sleep 30 && crm_resource --wait")
+"""What may have to follow a command. ``--wait`` waits neither for a node to join nor for a dampened attribute."""
 _MEMBERSHIP_SITUATIONS: Final[set[Situation]] = {
     *NODE_SITUATIONS,
     "no-cluster",
@@ -85,10 +89,7 @@ class RepairTester:
                 continue
             attempt = self.try_tools(remedy, is_safe_success)
             if attempt:
-                tried, trial = attempt
-                assessment = assess_trial(self._run(()), trial, resource, self._lang)
-                effects = self._list_side_effects(trial, resource, assessment.interrupted)
-                kept.append(replace(tried, effects=effects, assessment=assessment))
+                kept.append(self.add_effects(*attempt, resource))
         return kept
 
     def select_placing(self, remedies: Iterable[Remedy], resource: str, node: str) -> list[Remedy]:
@@ -108,8 +109,8 @@ class RepairTester:
         placing = []
         for remedy in self.select_working(remedies, is_placed, resource):
             # The move of the resource itself is the purpose.
-            effects = tuple(effect for effect in remedy.effects if effect.resource not in own_primitives)
-            placing.append(replace(remedy, effects=effects))
+            effects = [each for each in remedy.effects if each.is_role_change or each.resource not in own_primitives]
+            placing.append(replace(remedy, effects=tuple(effects)))
         return placing
 
     def try_reconnecting(self, explanation: Explanation, remedy: Remedy) -> list[Remedy]:
@@ -117,7 +118,7 @@ class RepairTester:
         trial = self._reconnected
         if not self.is_solved(explanation, remedy, trial) or not self.can_reconnect(remedy):
             return []
-        return [replace(remedy, assessment=assess_trial(self._run(()), trial, explanation.primitive, self._lang))]
+        return [self.add_effects(remedy, trial, explanation.primitive)]
 
     def can_reconnect(self, remedy: Remedy) -> bool:
         """Return whether the repair of the network, with which a remedy starts, does no harm."""
@@ -129,7 +130,7 @@ class RepairTester:
 
     def is_needless_cleanup(self, remedy: Remedy, name: str) -> bool:
         """Return whether a remedy only cleans up a primitive that starts in the same place, and as soon, without it."""
-        if any(change.key != "cleanup" for change in remedy.changes):
+        if any(change.category != "cleanup" for change in remedy.changes):
             return False
         unaided_ms = _find_last_start(self._run(()), name)
         attempt = self.try_tools(remedy, goal=accept_any) if unaided_ms else None
@@ -139,13 +140,17 @@ class RepairTester:
         is_sooner = _find_last_start(trial, name) < unaided_ms - MIN_GAIN_MS
         return not is_sooner and find_running(trial.world) == find_running(self._baseline)
 
-    def _list_side_effects(self, trial: Trial, resource: str, interrupted: Sequence[str]) -> tuple[SideEffect, ...]:
-        """Return how a trial differs from doing nothing. Of `resource` itself, only an interruption counts."""
-        before = _read_placement(self._baseline)
-        after = _read_placement(trial.world)
+    def add_effects(self, remedy: Remedy, trial: Trial, resource: str) -> Remedy:
+        """Return a remedy with how its trial differs from doing nothing.
+
+        Of `resource` itself, only an interruption or a change of role counts.
+        """
+        baseline = self._run(())
+        assessment = assess_trial(baseline, trial, resource, self._lang)
         own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
-        effects = find_side_effects(before, after, own_primitives.difference(interrupted))
-        return (*effects, *list_restarts(self._run(()), trial))
+        ignored = own_primitives.difference(assessment.interrupted)
+        effects = find_side_effects(_read_placement(baseline.world), _read_placement(trial.world), ignored)
+        return replace(remedy, effects=(*effects, *list_restarts(baseline, trial)), assessment=assessment)
 
     def _try_until_manual(self, remedy: Remedy) -> list[Remedy]:
         """Try the steps before a remedy's first manual step.
@@ -197,12 +202,17 @@ class RepairTester:
         `tool` is an attribute of `RemedyChange`: "crm", "pcs", or "low" for the low-level tools.
         """
         lines = [getattr(change, tool) or change.low for change in remedy.changes]
-        steps: list[TrialStep] = []
-        for change, line in zip(remedy.changes, lines, strict=True):
-            steps += self._list_steps(change, line)
-        trial = self._run(tuple(steps))
-        if trial.has_succeeded and goal(remedy, trial):
+        trial = self._run(self._list_steps(remedy, lines))
+        if not trial.has_succeeded or not goal(remedy, trial):
+            return None
+        if len(lines) == 1:
             return lines, trial
+        # In that trial, the cluster has settled after each line. If the lines are pasted at once, it does not.
+        for pause in _PAUSES:
+            paused = [line + pause if line and "--wait" not in line else line for line in lines[:-1]] + lines[-1:]
+            pasted = run_trial(self._world, self._list_steps(remedy, paused), is_pasted=True)
+            if pasted.has_succeeded and _read_placement(pasted.world) == _read_placement(trial.world):
+                return paused, trial
         return None
 
     def _choose_node(self, change: RemedyChange) -> str:
@@ -216,10 +226,14 @@ class RepairTester:
         has_idle_node = any(world.machines[node].on and world.stacks[node].launcher is None for node in world.nodes)
         return view.node if view.is_partitioned or has_idle_node else ""
 
-    def _list_steps(self, change: RemedyChange, line: str) -> list[TrialStep]:
-        if change.key == "power-on":
-            return list_start_steps(change.fields["node"])
-        return [TrialStep(self._choose_node(change), line)]
+    def _list_steps(self, remedy: Remedy, lines: Sequence[str]) -> tuple[TrialStep, ...]:
+        steps = []
+        for change, line in zip(remedy.changes, lines, strict=True):
+            if change.key == "power-on":
+                steps += list_start_steps(change.fields["node"])
+            else:
+                steps.append(TrialStep(self._choose_node(change), line))
+        return tuple(steps)
 
     def _run(self, steps: tuple[TrialStep, ...]) -> Trial:
         if steps not in self._trials:
@@ -393,5 +407,6 @@ def _collect_cause_pairs(explanation: Explanation) -> set[tuple[str, str]]:
     return {(key, node) for key, _, node in collect_obstacles(explanation)}
 
 
-def _read_placement(world: World) -> dict[str, tuple[str, ...]]:
-    return {name: tuple(nodes) for name, nodes in find_running(world).items()}
+def _read_placement(world: World) -> Placement:
+    placement: Placement = {(name, False): nodes for name, nodes in find_running(world).items()}
+    return placement | {(name, True): nodes for name, nodes in find_promoted(world).items()}

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.constraints import Colocation
 from hasim.core.moves import is_from_move
@@ -148,28 +149,20 @@ class BlockerSearch:
         holders = [
             ancestor.configured_id
             for ancestor in iter_lineage(leaf)
-            if self._has_meta_attribute(ancestor, name, current)
+            if any(own.value == current for own in cib_edits.find_meta_pairs(self.cib, ancestor.configured_id, name))
         ]
         if holders:
             holder = holders[0]
-            fixes = [changes.set_meta_attribute(each, name, remedy_value) for each in holders]
+            fixes = [changes.restore_meta_attribute(self.cib, each, name, remedy_value) for each in holders]
             edit = changes.combine_edits(fixes)
         else:  # The value comes from somewhere else, such as the resource defaults.
             holder = self.candidates.find_meta_holder(leaf, name)
             fixes = [changes.set_meta_attribute(holder, name, remedy_value)]
             override = changes.set_meta_attribute(leaf.configured_id, name, remedy_value)
             edit = changes.combine_edits([*fixes, override])
-            if any(pair.get("name") == name for pair in self.cib.rsc_defaults.walk()):
+            if find_pairs(self.cib.rsc_defaults, "meta_attributes", name):
                 fixes.insert(0, changes.set_default(name, remedy_value))
         return Cause(key, {"resource": holder}, edit, remedies=tuple(fixes), settings=(name,))
-
-    def _has_meta_attribute(self, resource: Resource, name: str, value: str | None) -> bool:
-        """Return whether a meta-attribute is set to `value` directly on the resource's element."""
-        element = self.cib.by_id(resource.configured_id)
-        if element is None:
-            return False
-        pairs = (pair for block in element.all("meta_attributes") for pair in block.children)
-        return any(pair.get("name") == name and pair.get("value") == value for pair in pairs)
 
     def _find_block_causes(self, leaf: Primitive, key: str = "blocked") -> Iterator[Cause]:
         """Yield the causes that block a resource: a failure, a multiple-active state or a lost ticket.
@@ -539,6 +532,10 @@ class BlockerSearch:
     def _trace_absence(self, other: Resource, node: Node, *, promoted: bool) -> Iterator[Cause]:
         """Yield the reasons why a required resource is stopped or cannot run on a node."""
         leaves = list(other.leaves())
+        for leaf in leaves:
+            if leaf.in_clone and leaf.blocked and node in leaf.active_on:  # Nothing is placed with such an instance.
+                yield from self._find_block_causes(leaf, key="blocked-other")
+                return
         running = [leaf for leaf in leaves if leaf.assigned is not None and leaf.next_role > Role.STOPPED]
         if promoted:
             running = [leaf for leaf in running if leaf.next_role is Role.PROMOTED]

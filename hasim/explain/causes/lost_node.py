@@ -108,7 +108,7 @@ class LostNodeCauseBuilder:
         if problem.key == "banned":
             return [fix for device in problem.devices for fix in self._suggest_allowing(device)]
         if problem.key == "disabled" and can_fence(self.cluster, node):
-            return [changes.set_meta_attribute(device, "target-role", "Started") for device in problem.devices]
+            return [changes.restore_meta_attribute(self.cib, id, "target-role", "Started") for id in problem.devices]
         return []
 
     def _suggest_allowing(self, device: str) -> Iterator[changes.RemedyChange]:

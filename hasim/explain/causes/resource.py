@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, tzinfo
 from functools import partial
+from itertools import product
 from typing import Final, cast
 
 from hasim.core.cib import Cib
@@ -28,10 +29,12 @@ from hasim.explain.mistakes.checks import add_mistakes, find_config_errors
 from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.remedies.changes import adapt_changes, assess_risk
+from hasim.explain.remedies.cib_edits import find_meta_pairs
 from hasim.explain.remedies.gate import Protection
 from hasim.explain.remedies.remedy import find_side_effects, prefer_safe_remedies
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.transition_prediction import (
+    Placement,
     PredictedResourceRoles,
     TransitionPrediction,
     count_expected_instances,
@@ -40,7 +43,7 @@ from hasim.explain.scheduling.transition_prediction import (
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
 from hasim.explain.situations import Situation
-from hasim.explain.statement import NOTE, Statement
+from hasim.explain.statement import HIDDEN_CAUSE, NOTE, Statement
 from hasim.i18n import format_list
 
 SITUATIONS: Final[tuple[Situation, ...]] = (
@@ -58,6 +61,7 @@ SITUATIONS: Final[tuple[Situation, ...]] = (
 """All situations of a resource, most serious first."""
 HEALTHY_SITUATIONS: Final[tuple[Situation, ...]] = ("instance", "running", "removed")
 """Situations that are not problems; "instance" is a spare clone instance without a node."""
+_INHERITED_OPTIONS = ("target-role", "is-managed", "migration-threshold", "failure-timeout", "resource-stickiness")
 MAX_REMEDIES = 4
 MAX_SEARCH_ROUNDS = 3
 """The maximum number of searches for causes that are masked by the causes already found."""
@@ -233,6 +237,7 @@ class ResourceExplainer:
         members = dict.fromkeys(other for other in self._decision.cluster.leaves() if other.configured_id in self._ids)
         notes = note_operations(self._decision, members, explanation.causes, self._scheduler.zone)
         notes += self._note_simulation_limits()
+        notes += dict.fromkeys(_iter_overrides(members, self._scheduler.cib))
         if self._facts.is_status_assumed:
             notes.append(Statement(NOTE, "explanation.no-status"))
             if explanation.situation == "running":
@@ -531,7 +536,7 @@ class ResourceExplainer:
         cib = self._scheduler.cib
         return Remedy(adapt_changes(changes, cib), effects, assess_risk(cib, changes), self._lang)
 
-    def _predict_placement(self, prediction: TransitionPrediction) -> dict[str, tuple[str, ...]]:
+    def _predict_placement(self, prediction: TransitionPrediction) -> Placement:
         """Return the planned placement, in which the resources that wait for a failing fencing stay where they are."""
         placement = prediction.get_placement()
         unfenceable_nodes = self._facts.fencing
@@ -541,10 +546,10 @@ class ResourceExplainer:
             state = prediction.get_state(leaf.configured_id)
             awaits_failing_fencing = any(name in unfenceable_nodes for name in state.awaited_fencing)
             if leaf.in_clone is None and awaits_failing_fencing:
-                placement[leaf.name] = tuple(state.current)
+                placement[leaf.name, False] = list(state.current)
             # A copy on a node that cannot be fenced still counts as active.
             stuck = (node.name for node in leaf.active_on if node.unclean and node.name in unfenceable_nodes)
-            placement[leaf.name] = tuple(sorted({*placement[leaf.name], *stuck}))
+            placement[leaf.name, False] = sorted({*placement[leaf.name, False], *stuck})
         return placement
 
     def correct_mistakes(self, node: str) -> Iterator[Remedy]:
@@ -578,6 +583,20 @@ class ResourceExplainer:
     def has_problem(self) -> bool:
         """Whether the resource is not running as configured."""
         return self._status.situation != "running"
+
+
+def _iter_overrides(leaves: Iterable[Primitive], cib: Cib) -> Iterator[Statement]:
+    """Name each meta-attribute of these primitives that overrides another value on their group or clone."""
+    for leaf, name in product(leaves, _INHERITED_OPTIONS):
+        own = find_meta_pairs(cib, leaf.configured_id, name)
+        for parent in iter_lineage(leaf.parent):
+            inherited = find_meta_pairs(cib, parent.configured_id, name)
+            if own and inherited and own[0].value.lower() != inherited[0].value.lower():
+                # If it runs although its group is disabled, that is the answer. Any other override is a detail.
+                role = HIDDEN_CAUSE if leaf.active_on and parent.target_role is Role.STOPPED else NOTE
+                names = {"resource": leaf.configured_id, "parent": parent.configured_id, "name": name}
+                values = {"value": own[0].value, "other": inherited[0].value}
+                yield Statement(role, "explanation.overrides", names | values)
 
 
 def list_single_remedies(causes: Iterable[Cause], cib: Cib, lang: str) -> list[Remedy]:
@@ -680,7 +699,7 @@ def suggest_remedies(
     >>> session = Session("tutorial")
     >>> session.stop("web")
     >>> suggest_remedies(session.cib(), int(session.world.now), "vip")[0].commands
-    ('crm resource meta web set target-role Started',)
+    ('crm resource start web',)
     """
     scheduler = WhatIfScheduler(cib, now, zone)
     explainer = ResourceExplainer(scheduler, resource, lang, facts)

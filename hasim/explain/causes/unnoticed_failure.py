@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from hasim.core.cib import Cib
+from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
+from hasim.core.scheduler.placement.node_criteria import count_failures
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import read_enablement
@@ -15,6 +17,7 @@ from hasim.explain.mistakes.cib_hazards import build_hazard
 from hasim.explain.mistakes.resources import list_recurring_monitors
 from hasim.explain.scheduling.transition_prediction import resolve_primitives
 from hasim.explain.scheduling.what_if import keep_cib
+from hasim.explain.situations import Situation
 from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import format_list
 from hasim.simulator.linux.time_formats import get_timezone
@@ -23,6 +26,12 @@ from hasim.simulator.stack.agents.systemd import resolve_unit
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES, find_blocked_port
 from hasim.simulator.stack.world import World
+
+_SITUATION_BY_CAUSE: dict[str, Situation] = {
+    "monitor-ignored": "failure-ignored",
+    "crash-loop": "crash-loop",
+    "crash-loop.unlimited": "crash-loop",
+}
 
 
 def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Explanation | None:
@@ -36,10 +45,11 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
     if dead is None:
         return None
     leaf, node = dead
-    causes = (_blame_detection(world, leaf, node),)
+    cause = _blame_detection(world, leaf, node)
+    causes = (cause,)
     return Explanation(
         leaf.name,
-        "failure-ignored" if leaf.failure_ignored else "undetected",
+        _SITUATION_BY_CAUSE.get(cause.key, "undetected"),
         {"nodes": node.name},
         causes,
         lang=lang,
@@ -156,8 +166,13 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
     names = (leaf.id, leaf.attribute_name, leaf.configured_id)
     intervals_ms = [request.interval for request in requests if request.resource in names]
     fields = {"resource": leaf.name}
+    fail_count = count_failures(leaf, node)
     if leaf.failure_ignored:  # The monitor has found it, so its interval is not to blame.
         key = "monitor-ignored"
+    elif intervals_ms and fail_count and leaf.configured_id in world.machines[node.name].crash_loops:
+        # The monitor finds every crash. A migration-threshold of 0 means that there is no limit.
+        key = "crash-loop" if 0 < leaf.migration_threshold < INFINITY else "crash-loop.unlimited"
+        fields |= {"count": str(fail_count), "threshold": str(leaf.migration_threshold)}
     elif intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"

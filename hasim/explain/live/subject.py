@@ -34,6 +34,7 @@ from hasim.explain.causes.node import explain_scheduled_node
 from hasim.explain.causes.preference import find_missing_instance
 from hasim.explain.causes.resource import ResourceExplainer, find_unsettled_resources
 from hasim.explain.causes.storage import add_storage_fault
+from hasim.explain.cluster_copy import find_promoted
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, note_omitted
 from hasim.explain.live import history
@@ -44,7 +45,6 @@ from hasim.explain.statement import ACTUAL_STATE, GROUP_STATE, HIDDEN_CAUSE, NOT
 from hasim.replay.history.episodes import Fencing
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
-from hasim.simulator.stack.status.service_availability import find_services
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.world import World
 
@@ -172,11 +172,7 @@ def _add_actual_nodes(explanation: Explanation, context: Context) -> Explanation
 def _find_excess_primaries(context: Context, name: str) -> list[str]:
     """Return the nodes on which a primitive is actually promoted, if there are more than its clone allows."""
     _, allowed = count_expected_instances(context.cluster, resolve_primitives(context.cluster, name))
-    if not allowed:
-        return []
-    parts = [part for service in find_services(context.world) for part in service.parts if part.id == name]
-    machines = [machine for machine in context.world.machines.values() if machine.on]
-    nodes = [machine.name for machine in machines if any(part.is_promoted(machine) for part in parts)]
+    nodes = find_promoted(context.world).get(name, []) if allowed else []
     return nodes if len(nodes) > allowed else []
 
 

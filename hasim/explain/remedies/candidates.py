@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from hasim.core.breakdown import ScoreIndex
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.constraints import NodeScore
 from hasim.core.node import Node
 from hasim.core.properties import find_effective_name
@@ -14,6 +15,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ScoreCause
 from hasim.explain.remedies import changes
 from hasim.explain.remedies.changes import RemedyChange
+from hasim.explain.remedies.cib_edits import find_meta_pairs
 from hasim.explain.scheduling.transition_prediction import resolve_primitives, select_instances
 
 _STATELESS_AGENTS = frozenset({"Dummy", "IPaddr", "IPaddr2", "apache", "haproxy", "httpd", "nginx", "ping"})
@@ -51,8 +53,7 @@ class CandidateGenerator:
     def find_meta_holder(self, resource: Resource, name: str) -> str:
         """Return the id of the innermost resource that sets a meta-attribute, or else of the resource to set it on."""
         for ancestor in iter_lineage(resource):
-            element = self.cib.by_id(ancestor.configured_id)
-            if element is not None and any(pair.get("name") == name for pair in _iter_meta_pairs(element)):
+            if find_meta_pairs(self.cib, ancestor.configured_id, name):
                 return ancestor.configured_id
         outer = resource.top if resource.in_clone is not None else resource
         return outer.configured_id
@@ -156,19 +157,10 @@ def list_referenced_ids(constraint: Element) -> set[str | None]:
     return {element.get(name) for element in constraint.walk() for name in ("first", "then", "rsc", "with-rsc", "id")}
 
 
-def _iter_meta_pairs(element: Element) -> Iterator[Element]:
-    for block in element.all("meta_attributes"):
-        yield from block.all("nvpair")
-
-
 def _read_capacity(cib: Cib, node: Node, name: str) -> int:
     """Return a node's configured capacity for a utilization attribute."""
     for element in cib.nodes.all("node"):
-        if element.id != node.id:
-            continue
-        for block in element.all("utilization"):
-            for pair in block.all("nvpair"):
-                value = pair.get("value") or ""
-                if pair.get("name") == name and value.isdecimal():
-                    return int(value)
+        for match in find_pairs(element, "utilization", name):
+            if element.id == node.id and match.value.isdecimal():
+                return int(match.value)
     return 0

@@ -11,6 +11,7 @@ from hasim.core import moves
 from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.dialect import infer_dialect
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.configuration import remove_constraints
 from hasim.explain.remedies import cib_edits
@@ -204,7 +205,7 @@ def wait_for_move(resource: str, node: str) -> RemedyChange:
 
 
 _META_KEYS = {
-    "target-role": "start",
+    "target-role": "start.role",
     "is-managed": "manage",
     "notify": "option.notify",
     "maintenance": "end-maintenance",
@@ -226,12 +227,26 @@ def set_meta_attribute(resource: str, name: str, value: str) -> RemedyChange:
     return _build(_META_KEYS[name], "remedy.meta", edit, fields, target=resource)
 
 
+_RESET_KEYS = {("target-role", "Started"): "start", ("is-managed", "true"): "manage"}
+"""The default values that the tools have a command to restore."""
+
+
+def restore_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> RemedyChange:
+    """Give a meta-attribute a value. If deleting the resource's own has that effect, use the tools' command for it."""
+    key = _RESET_KEYS.get((name, value))
+    own = cib_edits.find_meta_pairs(cib, resource, name)
+    if not key or not own or find_pairs(cib.rsc_defaults, "meta_attributes", name):
+        return set_meta_attribute(resource, name, value)
+    verb = f"remedy.{key}" if cib.by_id(resource) in cib.resources.children else f"remedy.{key}-member"
+    edit = partial(cib_edits.remove_element, id=own[0].pair.id)
+    return _build(key, verb, edit, {"resource": resource}, target=resource)
+
+
 def set_default(name: str, value: str) -> RemedyChange:
     """Set a meta-attribute in the resource defaults."""
 
     def edit(cib: Cib) -> Cib:
-        if cib.configuration.first("rsc_defaults") is None:
-            cib = cib.with_section(Element("rsc_defaults"))
+        cib = cib.with_section(cib.rsc_defaults)  # The section is optional.
         return cib_edits.set_nvpair(cib, cib.rsc_defaults, "meta_attributes", name, value, "rsc-options")
 
     return _build("default", "remedy.rsc_defaults", edit, {"name": name, "value": value}, pair=f"{name}={value}")

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.edits.nvpairs import NvpairMatch, find_pairs
 from hasim.core.failcount import FAILURE_PREFIXES
 from hasim.simulator.stack.agents.node_attributes import iter_published_attributes
 
@@ -68,6 +69,12 @@ def find_free_id(cib: Cib, id: str) -> str:
     return candidate
 
 
+def find_meta_pairs(cib: Cib, resource: str, name: str) -> list[NvpairMatch]:
+    """Return the pairs with which a resource sets a meta-attribute itself, as opposed to inheriting it."""
+    element = cib.by_id(resource)
+    return find_pairs(element, "meta_attributes", name) if element else []
+
+
 def set_meta_attribute(cib: Cib, resource: str, name: str, value: str) -> Cib:
     """Set a resource's meta-attribute."""
     element = cib.by_id(resource)
@@ -85,8 +92,7 @@ def remove_stickiness(cib: Cib, names: Iterable[str]) -> Cib:
 
 def set_property(cib: Cib, name: str, value: str) -> Cib:
     """Set a cluster property."""
-    if cib.configuration.first("crm_config") is None:
-        cib = cib.with_section(Element("crm_config"))
+    cib = cib.with_section(cib.crm_config)  # A fragment may lack the section.
     return set_nvpair(cib, cib.crm_config, "cluster_property_set", name, value, "cib-bootstrap-options")
 
 
@@ -107,10 +113,8 @@ def remove_node_attribute(cib: Cib, node: str, name: str) -> Cib:
     def drop(block: Element) -> Element:
         return block.with_children(child for child in block.children if child.get("name") != name)
 
-    for element in _select_nodes(cib.nodes, "node", node):
+    for element in (*_select_nodes(cib.nodes, "node", node), *_select_nodes(cib.status, "node_state", node)):
         cib = cib.edit(element, _map_descendants(element, "instance_attributes", drop))
-    for state in _select_nodes(cib.status, "node_state", node):
-        cib = cib.edit(state, _map_descendants(state, "instance_attributes", drop))
     return cib
 
 

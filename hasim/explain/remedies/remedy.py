@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import groupby, zip_longest
 
 from hasim.core.cib import Cib
 from hasim.explain.remedies.changes import DESTRUCTIVE, PHYSICAL, RemedyChange, assess_risk
+from hasim.explain.scheduling.transition_prediction import Placement
 from hasim.i18n import format_list, has_message, translate
 from hasim.i18n.display import display_text
 from hasim.simulator.stack.status.viewpoint import append_viewpoint
@@ -16,7 +17,7 @@ from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 @dataclass(frozen=True, slots=True)
 class SideEffect:
-    """A move, start, stop, or restart that a remedy causes.
+    """A move, start, stop, restart, promotion, or demotion that a remedy causes.
 
     Attributes
     ----------
@@ -24,11 +25,15 @@ class SideEffect:
         Name of the affected primitive.
     before, after : str or None
         Its node without and with the remedy; None if it is stopped. They are equal for a restart.
+    is_role_change : bool
+        Whether the effect is on the promoted role. Then `before` is the node on which the primitive is no longer
+        promoted, and `after` the one on which it becomes promoted.
     """
 
     resource: str
     before: str | None
     after: str | None
+    is_role_change: bool = False
 
     def describe(self, lang: str = "en") -> str:
         """Return the effect as a clause in the language `lang`."""
@@ -40,6 +45,8 @@ class SideEffect:
             key = "starts"
         else:
             key = "stops"
+        if self.is_role_change:
+            key = f"role.{key}"
         return translate(f"effect.{key}", lang, resource=self.resource, before=self.before, after=self.after)
 
 
@@ -69,9 +76,10 @@ class Remedy:
     Attributes
     ----------
     changes : tuple of RemedyChange
-        The changes in order. Let the cluster settle after each one.
+        The changes in order. On a running cluster, their commands have also been tried when pasted at once.
     effects : tuple of SideEffect
-        What happens to other resources, and any interruption of the resource itself that was not asked for.
+        What happens to other resources, any change of role, and any interruption of the resource itself that was not
+        asked for.
     risk : str
         "data" if the changes disable a safeguard against data corruption, such as fencing, "protection" if they disable
         another safeguard, otherwise empty.
@@ -161,9 +169,6 @@ class Remedy:
         """Return the sentences that follow the commands, in the language `lang`, such as the side effects."""
         remarks = [_describe_action(change, lang) for change in self.changes if change.key in PHYSICAL]
         remarks = list(dict.fromkeys(remarks))
-        # A node that has just returned may not have set the attributes that a rule needs, and --wait ignores that.
-        if self.commands and any(change.key in ("online", "start-node") for change in self.changes[:-1]):
-            remarks.append(translate("remedy.settle", lang))
         if self.effects:
             effects = format_list([effect.describe(lang) for effect in self.effects], lang)
             remarks.append(translate("remedy.side_effects", lang, effects=effects))
@@ -206,15 +211,14 @@ def prefer_safe_remedies(remedies: Iterable[Remedy], cib: Cib) -> list[Remedy]:
     return [remedy for remedy in candidates if is_safe(remedy)] or candidates
 
 
-def find_side_effects(
-    before: Mapping[str, tuple[str, ...]], after: Mapping[str, tuple[str, ...]], ignored: set[str]
-) -> Iterator[SideEffect]:
-    """Yield the moves, starts and stops of other resources, ignoring instances that only swap nodes."""
-    for name in dict.fromkeys([*before, *after]):
-        if name not in ignored:
-            old = before.get(name, ())
-            new = after.get(name, ())
+def find_side_effects(before: Placement, after: Placement, ignored: Collection[str]) -> Iterator[SideEffect]:
+    """Yield the differences between two placements. Of the `ignored` primitives, only changes of role count."""
+    for name, is_promoted in {**before, **after}:
+        if is_promoted or name not in ignored:
+            old = before.get((name, is_promoted), ())
+            new = after.get((name, is_promoted), ())
+            # Instances that only swap nodes make no difference.
             sources = [node for node in old if node not in new]
             destinations = [node for node in new if node not in old]
             for source, destination in zip_longest(sources, destinations):
-                yield SideEffect(name, source, destination)
+                yield SideEffect(name, source, destination, is_promoted)

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from hasim.core.resource import Bundle, Clone, Primitive, Resource
 from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.working_set import WorkingSet
+
+Placement = dict[tuple[str, bool], Sequence[str]]
+"""The nodes on which each primitive runs, under ``(name, False)``, and is promoted, under ``(name, True)``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,13 +117,15 @@ class TransitionPrediction:
             blocked=any(leaf.blocked for leaf in leaves),
         )
 
-    def get_placement(self) -> dict[str, tuple[str, ...]]:
-        """Return the planned nodes of each primitive. Instances of an anonymous clone share one entry."""
-        placement: dict[str, tuple[str, ...]] = {}
+    def get_placement(self) -> Placement:
+        """Return the planned nodes of each primitive. Instances of an anonymous clone share their entries."""
+        placement: Placement = {}
         for leaf in self.cluster.leaves():
-            nodes = list(self._predict_roles(leaf)) or self._list_remaining_nodes(leaf)
-            known = placement.get(leaf.name, ())
-            placement[leaf.name] = tuple(sorted({*known, *nodes}))
+            roles = self._predict_roles(leaf)
+            running = roles or self._list_remaining_nodes(leaf)
+            promoted = [node for node in roles if roles[node] is Role.PROMOTED]
+            for key, nodes in (((leaf.name, False), running), ((leaf.name, True), promoted)):
+                placement[key] = sorted({*placement.get(key, ()), *nodes})
         return placement
 
     def _list_remaining_nodes(self, leaf: Primitive) -> list[str]:

@@ -60,7 +60,7 @@ def test_fencing_is_confirmed_only_for_a_node_that_is_off() -> None:
         assert "--confirm" not in text
     session.fault("power-off", node="node2")
     enable, remedy = session.why("app").remedies
-    assert enable.commands == ("crm resource meta f set target-role Started",)
+    assert enable.commands == ("crm resource start f",)
     assert remedy.commands == ("stonith_admin --confirm node2",)
     assert "warning" in str(remedy)
 

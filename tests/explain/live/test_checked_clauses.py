@@ -247,7 +247,7 @@ def test_remedies_for_a_disabled_resource_enable_it(repaired: str) -> None:
     session = build("primitive httpd apache params configfile=/etc/httpd/conf/x.conf", "crm resource stop httpd")
     (manual,) = session.why("httpd").remedies
     assert "node1 and node2" in str(manual)
-    assert str(manual).endswith("then enable httpd (target-role=Started)")
+    assert str(manual).endswith("then enable httpd")
     session.run(repaired, "cp /etc/httpd/conf/httpd.conf /etc/httpd/conf/x.conf")
     (typed,) = (remedy for remedy in session.why("httpd").remedies if not remedy.is_manual)
     assert play(session, *typed.commands).running()["httpd"] == [repaired]

@@ -116,7 +116,7 @@ def test_blocked_stop_names_the_resource_that_holds_it() -> None:
         cluster.run("ash", line)
         cluster.wait(30)
     assert cluster.why("disk").summary.endswith("app (is-managed=false); disk stops only after app.")
-    assert cluster.remedies("disk")[0].pcs == ("pcs resource meta app is-managed=true",)
+    assert cluster.remedies("disk")[0].pcs == ("pcs resource manage app",)
 
 
 def test_fence_race_names_the_token_timeout() -> None:

@@ -146,10 +146,8 @@ def test_first_remedy_completes_a_move_that_had_no_effect(obstacle: str) -> None
     session.settle()
     assert session.running()["httpd"] == ["node1"]
     remedy = session.why("web").remedies[0]
-    assert any("settle" in remark for remark in remedy.list_remarks("en")) == bool(obstacle)
-    for command in remedy.commands:
-        session.run("node1", command)
-        session.settle()
+    session.run("node1", "\n".join(remedy.commands))  # As if they were pasted.
+    session.settle()
     assert session.running()["httpd"] == ["node2"]
 
 

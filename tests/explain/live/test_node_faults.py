@@ -384,6 +384,6 @@ def test_disabled_device_that_covers_the_lost_node_is_the_first_remedy() -> None
     assert "primitive f1 " in str(session.diagnose()[0])
     remedies = session.remedies("app")
     assert not any("f2" in str(remedy) for remedy in remedies)
-    assert remedies[0].commands == ("crm resource meta f1 set target-role Started",)
+    assert remedies[0].commands == ("crm resource start f1",)
     run(session, "node2", *remedies[0].commands).wait(120)
     assert session.running()["app"]

@@ -33,7 +33,7 @@ def _adapt_to_target(command: str, cib: Cib) -> str:
                 return ""
         case ["resource", "update", _, "op", name, interval, _]:
             command = _keep_operation_options(command, target, name, interval.removeprefix("interval="))
-    if target.get("class") == "stonith" and words[2] in ("meta", "update"):
+    if target.get("class") == "stonith" and words[2] in ("meta", "update", "enable"):
         return command.replace("pcs resource", "pcs stonith", 1)
     return command
 
