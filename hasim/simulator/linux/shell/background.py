@@ -11,8 +11,11 @@ from hasim.simulator.linux.programs.basic import parse_sleep_arguments
 from hasim.simulator.linux.programs.program_base import CommandUsageError
 
 
-def start_background(sim: MutableWorld, node: str, arguments: list[str]) -> int:
-    """Start ``[nohup] sleep DURATION`` and return its process ID; raise Unsupported for any other command."""
+def start_background(sim: MutableWorld, node: str, arguments: list[str], resource: str = "") -> int:
+    """Start ``[nohup] sleep DURATION`` and return its process ID; raise Unsupported for any other command.
+
+    `resource` is the resource whose agent starts the process, if any.
+    """
     words = arguments[1:] if arguments[:1] == ["nohup"] else arguments
     refusal = Unsupported(f"'{' '.join(words)}' in the background (&); only 'sleep DURATION &' runs")
     if not words or words[0] not in ("sleep", "/bin/sleep", "/usr/bin/sleep"):
@@ -21,7 +24,7 @@ def start_background(sim: MutableWorld, node: str, arguments: list[str]) -> int:
         delay = round(parse_sleep_arguments(words[1:]) * 1000)
     except CommandUsageError:
         raise refusal from None
-    pid = spawn(sim, node, "sleep", " ".join(words), data={"end": sim.time + delay})
+    pid = spawn(sim, node, "sleep", " ".join(words), data={"end": sim.time + delay, "started_for": resource})
     sim.schedule(delay, SleepEndDue(pid), node)
     return pid
 

@@ -17,6 +17,7 @@ from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.programs.machine_context import PowerLostError
 from hasim.simulator.linux.programs.registry import Program
 from hasim.simulator.linux.services.systemd import MaskedUnitError, UnknownUnitError
+from hasim.simulator.linux.shell.background import start_background
 from hasim.simulator.linux.shell.interpreter import ShellInterpreter
 from hasim.simulator.linux.shell.scripts import BadInterpreterError, parse_shebang
 from hasim.simulator.linux.shell.state import CommandStreams, InputStream, ShellState, collect
@@ -122,11 +123,13 @@ class _RunState:
     """The state that all hosts share during one script run.
 
     ``programs`` is the stack of running programs other than wrappers, and ``delay`` is their elapsed time in
-    milliseconds. ``unfinished`` holds the effects of the outermost program.
+    milliseconds. ``unfinished`` holds the effects of the outermost program. ``resource`` is the resource that an agent
+    acts on.
     """
 
     journal: _Journal
     unfinished: _Journal
+    resource: str
     programs: list[str] = field(default_factory=list)
     delay: int = 0
     is_local: bool = True
@@ -175,6 +178,9 @@ class _ScriptHost(MachineHost):
 
     def run_once(self, label: str, effect: Callable[[], T]) -> T:
         return effect() if self.run.programs else self.run.journal.run_once(label, effect)
+
+    def start_background(self, arguments: list[str]) -> int:
+        return self.run_once("&", partial(start_background, self.sim, self.node, arguments, self.run.resource))
 
     def mark_nonlocal(self) -> None:
         self.run.is_local = False
@@ -251,7 +257,8 @@ def run_agent_script(
     journal = _Journal(sim, node, list(previous.entries), position=1)
     if not previous.polls:
         journal.append("sleep")
-    run = _RunState(journal, _Journal(sim, node, list(previous.unfinished)))
+    resource = command.environment.get("OCF_RESOURCE_INSTANCE", "")
+    run = _RunState(journal, _Journal(sim, node, list(previous.unfinished)), resource)
     stdout: list[str] = []
     stderr: list[str] = []
     streams = CommandStreams(InputStream(), {1: collect(stdout), 2: collect(stderr)})
