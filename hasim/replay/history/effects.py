@@ -235,6 +235,7 @@ def _find_changes(before: World, step: Step, make_effect: _EffectFactory) -> Ite
     yield from _find_restarts(before, step, make_effect)
     if not isinstance(action, RunAction):
         return
+    yield from _find_power_cuts(step, make_effect)
     yield from _find_freezes(before, action, after, make_effect)
     yield from _find_node_changes(before, step, make_effect)
     quorate = tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name))
@@ -547,6 +548,14 @@ def _has_effect(before: World, fault: FaultAction, after: World) -> bool:
     if fault.kind == "power-off":
         return machine.power != "off"
     return machine.power == "off"
+
+
+def _find_power_cuts(step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
+    """Yield an effect for each machine that a command has switched off with a fence agent."""
+    for count, record in enumerate(step.records):
+        if isinstance(record, records.FaultRecord) and record.fault == "power-off":
+            effect = make_effect("fault.power-off", nodes=(record.node,))
+            yield replace(effect, time=record.time, event_count=count)
 
 
 def _find_restarts(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:

@@ -14,6 +14,7 @@ from hasim.simulator.stack.fencing.catalog import FenceDependency, FenceEffect, 
 from hasim.simulator.stack.fencing.devices import list_configured_devices
 from hasim.simulator.stack.fencing.stubs import StubFenceAgent, find_fence_agent
 from hasim.simulator.stack.fencing.validation import USAGE_HINT, format_errors, list_parameter_errors
+from hasim.simulator.stack.status.records import FaultRecord
 from hasim.simulator.stack.support.agent_notices import find_missing_hardware
 from hasim.simulator.tools.crm.language.agents import get_packaged_agent
 
@@ -102,11 +103,21 @@ def _run_power_action(
         streams.out(f"Status: {'OFF' if is_off else 'ON'}\n")
         return _POWERED_OFF if is_off else 0
     host.pause(agent.plan_action(call, action).after / 1000)
-    if reason := host.run_once(name, lambda: agent.switch(call, action)):
+    if reason := host.run_once(name, lambda: _switch(agent, call, action, victim)):
         streams.err(f"{reason}\n")
     elif name not in ("fence_xvm", "fence_virt"):
         streams.out(f"Success: {_SUCCESS[action]}\n")
     return 1 if reason else 0
+
+
+def _switch(agent: FenceAgent, call: FenceCall, action: str, victim: str) -> str:
+    """Execute a power action, and return its error or "". The cluster did not ask for it, so it is a fault."""
+    sim = call.sim
+    was_on = sim.machines[victim].on
+    reason = agent.switch(call, action)
+    if was_on and not sim.machines[victim].on:
+        sim.record(FaultRecord(sim.time, victim, f"{victim} lost power", fault="power-off"))
+    return reason
 
 
 def _parse_options(name: str, arguments: Sequence[str]) -> dict[str, str]:
