@@ -68,32 +68,45 @@ def parse_script(script: Solution, nodes: Sequence[str], node: str = "") -> Iter
             yield from _assign_to_nodes([item], nodes, node)
 
 
-def adapt_constraint_ids(command: str, recorded: World, world: World) -> str:
-    """Rewrite a command for the cluster `recorded` so that it uses the constraint IDs of `world`.
+def adapt_constraint_ids(inputs: Sequence[Mapping[str, Any]], recorded: World, world: World) -> list[dict[str, Any]]:
+    """Rewrite the commands among the inputs for the cluster `recorded`, so that they use the constraint IDs of `world`.
 
     For example, ``crm configure delete prefer-node1`` must name the ID that the learner chose for that constraint.
 
     A constraint corresponds to the learner's own constraints of the same type for the same resources and node.
     """
+    replacements = _match_constraints(recorded, world)
+    adapted = [dict(data) for data in inputs]
+    for data in adapted:
+        if "run" in data:
+            data["run"] = re.sub(r"\S+", lambda word: replacements.get(word[0], word[0]), data["run"])
+    return adapted
+
+
+def _match_constraints(recorded: World, world: World) -> dict[str, str]:
+    """Map the ID of each recorded constraint to the IDs of its counterparts, separated by spaces."""
     sample_cib = get_current_cib(recorded)
     cib = get_current_cib(world)
     if sample_cib is None or cib is None:
-        return command
+        return {}
     own_constraints = [constraint for constraint in cib.constraints.children if sample_cib.by_id(constraint.id) is None]
     replacements = {}
     for sample in sample_cib.constraints.children:
-        ids = [own.id for own in own_constraints if _get_subject(own) == _get_subject(sample)]
+        nodes = sample.get("node"), None  # A constraint with a rule has no node attribute.
+        ids = [
+            own.id for own in own_constraints if _get_subject(own) == _get_subject(sample) and own.get("node") in nodes
+        ]
         if not ids:
             continue
         if cib.by_id(sample.id):  # The learner has the lesson's constraint as well.
             ids = [sample.id, *ids]
         replacements[sample.id] = " ".join(ids)
-    return re.sub(r"\S+", lambda word: replacements.get(word[0], word[0]), command)
+    return replacements
 
 
 def _get_subject(constraint: Element) -> list[str | None]:
-    """Return the type of a constraint, and the resources and the node that it is about."""
-    return [constraint.tag, *(constraint.get(name) for name in ("rsc", "with-rsc", "first", "then", "node"))]
+    """Return the type of a constraint, and the resources that it is about."""
+    return [constraint.tag, *(constraint.get(name) for name in ("rsc", "with-rsc", "first", "then"))]
 
 
 def is_wait(entry: Mapping[str, Any]) -> bool:

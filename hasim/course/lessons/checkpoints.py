@@ -19,6 +19,7 @@ from hasim.course.lessons.differences import (
     describe_output_difference,
     describe_status_differences,
 )
+from hasim.course.solutions import adapt_constraint_ids
 from hasim.i18n import translate
 from hasim.replay.log.inputs import InputAction, RunAction, SettleAction, WaitAction, parse_input
 from hasim.replay.log.steps import Step
@@ -152,7 +153,7 @@ class Checkpoints:
         """
         if not self._matches_status(session.world, self.get(start).world):
             return None
-        trial = simulate(session, *self._inputs[start:end], settle=False)
+        trial = self._apply_inputs(session, start, end, is_example)
         if self._describe_result_difference(trial, start, end, is_example):
             return None
         return trial if self._matches_status(trial.world, self.get(end).world) else None
@@ -171,7 +172,7 @@ class Checkpoints:
             return translate("lesson.differs.before", lang, difference=difference)
         if not self._matches_status(session.world, recorded_before):  # The inputs may not even apply.
             return ""
-        trial = simulate(session, *self._inputs[start:end], settle=False)
+        trial = self._apply_inputs(session, start, end, is_example)
         if sentence := self._describe_result_difference(trial, start, end, is_example):
             return sentence
         difference = next(
@@ -180,6 +181,13 @@ class Checkpoints:
         if difference:
             return translate("lesson.differs.after", lang, difference=difference)
         return ""
+
+    def _apply_inputs(self, session: Session, start: int, end: int, is_example: bool) -> Session:
+        """Apply the inputs between two positions to a fork, and return it."""
+        inputs: Sequence[Mapping[str, Any]] = self._inputs[start:end]
+        if not is_example:  # An example runs as written, but the solution of a step uses the learner's IDs.
+            inputs = adapt_constraint_ids(inputs, self.get(start).world, session.world)
+        return simulate(session, *inputs, settle=False)
 
     def _matches_status(self, world: World, recorded: World) -> bool:
         """Compare two statuses, but only the fail counts of resources that have failed in the recording."""

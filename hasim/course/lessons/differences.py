@@ -21,6 +21,8 @@ _SENDER: Final = re.compile(r"\b(client|origin)=\S+")
 _DC: Final = re.compile(r"Current DC: \S+")
 """The name of the DC, which is compared with the status if it matters."""
 _DATE: Final = re.compile(r"Last change:.*|([A-Z][a-z]{2} +){1,2}\d+ \d\d:\S+|\w+ \d{4}-\d\d-\d\d")
+_RULE: Final = re.compile(r"^\s+(rule |Rule:)", re.MULTILINE)
+"""The start of a rule, as crm and pcs list it."""
 _WORD: Final = re.compile(r"[A-Za-z0-9-]+")
 _FINAL_VALUE: Final = re.compile(r":\s+(-?\d+)\s*$")
 
@@ -41,6 +43,9 @@ def _has_recorded_output(step: Step, recorded: Step) -> bool:
     lines = _list_output_lines(step)
     expected = _list_output_lines(recorded)
     if lines == expected:
+        return True
+    # A constraint that the learner wrote as a rule is listed in another layout, which cannot be compared by line.
+    if _RULE.search(step.result.stdout) and not _RULE.search(recorded.result.stdout):
         return True
     # A log also shows how the earlier steps were solved, which is up to the learner. Only its last entry is required.
     is_log = all(_LOG_ENTRY.match(line) for line in expected)

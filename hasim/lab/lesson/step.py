@@ -105,7 +105,9 @@ def _run_solution(step: Task, controller: BoardController, lesson: LessonFollowe
     if lesson.is_project:  # Return to the checkpoint, because there is no learner's work to keep.
         lesson.bind_question().prepare("")
     since = len(controller.session.history)
-    for data in step.list_inputs(controller.session, controller.tools):
+    _, get_checkpoint = lesson.bind_step()
+    checkpoint = None if lesson.is_project else get_checkpoint()
+    for data in step.list_inputs(controller.session, controller.tools, checkpoint.world if checkpoint else None):
         if data.keys() == {"at", "run"}:
             # Run a plain command as a `%%on` cell would.
             on(data["at"], data["run"])

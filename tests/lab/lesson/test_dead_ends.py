@@ -174,6 +174,28 @@ def test_sample_solution_uses_own_ids_and_no_typo_is_blamed() -> None:
         assert "db-prefers-node3 first second" in lesson.session.dumps()
 
 
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize(
+    ("edition", "command"),
+    [
+        ("en", "crm configure location mine mail 500: node2"),
+        ("en", "crm configure location mine mail rule 400: '#uname' eq node2"),
+        ("en-pcs", "pcs constraint location mail prefers node2=201"),
+        ("en-pcs", "pcs constraint location mail rule score=400 '#uname' eq node2"),
+    ],
+)
+def test_unattended_steps_continue_with_own_constraint(edition: str, command: str) -> None:
+    cells = read_code_cells(edition, "05-scores-and-constraints")
+    with open_kernel(cells) as lesson:
+        for cell_id in list(cells)[: list(cells).index("exercise-home")]:
+            if cell_id == "outweigh":
+                panel, _ = open_step(lesson, cell_id)
+                apply_answer(lesson, "constraints/outweigh", command)
+                assert panel.status == "done"
+            else:
+                assert NOTICE not in lesson.run(cell_id), cell_id
+
+
 def test_blocked_step_repeats_only_the_warning_that_blocks_it() -> None:
     harmless, blocking = "systemctl enable httpd", "crm resource meta httpd set migration-threshold 2"
     cells = read_code_cells("en", "30-workshop")
