@@ -24,13 +24,14 @@ from hasim.course.goals.queries import (
     iter_records,
 )
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
+from hasim.explain.runtime_facts import unpack_now
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 from hasim.simulator.stack.fencing.devices import build_call, read_devices
 from hasim.simulator.stack.primitive_lookup import list_primitives
-from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.http_client import OK
 from hasim.simulator.stack.status.records import (
     BanRecord,
@@ -270,10 +271,16 @@ def has_fencing_delay(session: Session, delay: str) -> bool:
 
 def has_unequal_fencing_delays(session: Session) -> bool:
     """Return whether the devices' delays are random or differ between the nodes, so that they can decide a race."""
-    world = session.world
-    ranges = read_fence_delays(unpack_cached(get_cib(session), int(world.now), world.timezone))
+    ranges = read_fence_delays(unpack_now(get_cib(session), session.world))
     limits_ms = {limit for shortest_and_longest in ranges.values() for limit in shortest_and_longest}
     return len(limits_ms) > 1
+
+
+def is_favored_by_delay(session: Session, node: str) -> bool:
+    """Return whether the fencing of `node` always waits longer than that of any other node."""
+    ranges = read_fence_delays(unpack_now(get_cib(session), session.world))
+    shortest_ms, _ = ranges.pop(node, (0, 0))
+    return shortest_ms > max((longest_ms for _, longest_ms in ranges.values()), default=0)
 
 
 def can_log_in(session: Session) -> bool:
@@ -384,6 +391,7 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "agent-fails-to-stop": lambda session: any(run_after_crash(session, node, "stop") for node in session.nodes),
     "fencing-delay": has_fencing_delay,
     "unequal-fencing-delays": has_unequal_fencing_delays,
+    "delay-favors": is_favored_by_delay,
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
     "simulated-after": has_simulated_after,
