@@ -9,7 +9,7 @@ harm.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
@@ -32,12 +32,13 @@ from hasim.explain.live.changing_commands import is_changing_command
 from hasim.explain.runtime_facts import is_running
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
+from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import find_last_group
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
-from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, unpack_cached
+from hasim.simulator.stack.status.cluster_status import find_running, read_fail_counts
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 
@@ -57,6 +58,15 @@ _PAST_EVENT_KEYS: Final = ("hidden_cause.not-cleaned", "hidden_cause.loop")
 """The statements about past failures and fencings, which many tasks ask for."""
 _LOGIN_PARAMETERS: Final = ("username", "login", "password", "passwd")
 _TAKEN_ADDRESS: Final = "check.error.node-address"
+_PACEMAKER: Final = "pacemaker.service"
+_START_COMMAND: Final = "systemctl start corosync pacemaker"
+_START_PATTERN: Final = r"start (corosync|pacemaker)|cluster (re)?start"
+_CLEANUP_PATTERN: Final = r"cleanup|refresh"
+_SHOW_STATUS: Final = "crm_mon -1rf"
+_STATUS_CAUSES: Final = (
+    categories.CANNOT_START | categories.STANDBY | categories.UNMANAGED | {"failures", "target-role"}
+)
+"""The causes that `_SHOW_STATUS` prints. For others, it shows only that a resource is stopped."""
 _NAME: Final = re.compile(r"[\w/.-]+")
 
 
@@ -89,6 +99,8 @@ class AttemptDiagnoser:
         The condition of the unmet goal.
     solution : tuple of dict
         The inputs of the sample solution.
+    right_lines : collection of str
+        The commands of the sample solutions for both cluster shells, which are never called wrong.
     is_improved : callable
         Returns whether a session meets that goal without giving up another one.
     meets_goals : callable
@@ -105,6 +117,7 @@ class AttemptDiagnoser:
         condition: Table,
         solution: Inputs,
         *,
+        right_lines: Collection[str],
         is_improved: Callable[[Session], bool],
         meets_goals: Callable[[Session], bool],
         has_new_harm: Callable[[Session], bool],
@@ -116,15 +129,25 @@ class AttemptDiagnoser:
         self._meets_goals = meets_goals
         self._has_new_harm = has_new_harm
         self._solution = solution
+        self._right_lines = right_lines
         self._lang = lang
         self._goal_words = set(_list_words(condition))
         self._show_config = "pcs config" if tools == "pcs" else "crm configure show"
+        self._cleanup = f"{tools} resource cleanup"
+        self._sample_commands = [(data["at"], data["run"]) for data in solution if "run" in data]
+        machines = session.world.machines
+        self._stopped_nodes = [
+            node for node in session.nodes if machines[node].on and not machines[node].is_active(_PACEMAKER)
+        ]
         actions = enumerate(step.input.action for step in session.history)
         self._commands = {index: action for index, action in actions if isinstance(action, RunAction)}
 
     def find_clue(self, trial: Inputs = ()) -> Clue | None:
         """Return the most telling cause, or None if none is known. `trial` has the inputs of the goal's failed test."""
-        return next(self._iter_clues(trial), None)
+        clue = next(self._iter_clues(trial), None)
+        if clue and self._stopped_nodes and not clue.node:  # The command would fail at the prompt of a stopped node.
+            return clue._replace(command="")
+        return clue
 
     def find_tested_clue(self) -> Clue | None:
         """Return only a cause whose correction has been tested on a copy, or None."""
@@ -150,12 +173,16 @@ class AttemptDiagnoser:
         yield from self._find_wrong_address()
         yield from self._find_new_clues(self._session)
         if trial and "can_be_fenced" in self._goal_words:  # The test may have to turn fencing on first.
-            yield from self._find_new_clues(simulate(self._session, *trial, settle=False))
+            for clue in self._find_new_clues(simulate(self._session, *trial, settle=False)):
+                # The status of the learner's cluster does not show what happened on the copy.
+                yield clue._replace(command="") if clue.command == _SHOW_STATUS else clue
         yield from self._iter_wrong_targets()
 
     def _iter_pending_changes(self) -> Iterator[Clue]:
         yield from self._find_uncommitted_change()
         yield from self._find_missing_reload()
+        yield from self._try_remaining_step("clue.not_started", _START_COMMAND, self._stopped_nodes, _START_PATTERN)
+        yield from self._find_missing_cleanup()
 
     def _iter_wrong_targets(self) -> Iterator[Clue]:
         for clue in chain(self._find_misspelled_id(), self._find_wrong_name(), self._find_omitted_node()):
@@ -192,7 +219,7 @@ class AttemptDiagnoser:
         if self._solved is None or not finding.primitive:
             return finding
         worlds = self._session.replay.initial_world, self._solved.world
-        is_part_of_task = any(finding.primitive in _list_resources(world) for world in worlds)
+        is_part_of_task = any(finding.primitive in _index_resources(world) for world in worlds)
         if finding.situation == "stopped" and is_part_of_task and not is_running(self._solved.world, finding.primitive):
             return None
         # A fault such as a short timeout shows only once its operation runs.
@@ -297,7 +324,7 @@ class AttemptDiagnoser:
             return Clue(text, text)
         # "stranded" means that an address and its server run on different nodes, which the status shows.
         shows_in_config = fault.role is MISTAKE and fault.key != "check.error.stranded"
-        return Clue(text, text, self._show_config if shows_in_config else "crm_mon -1rf")
+        return Clue(text, text, self._show_config if shows_in_config else _SHOW_STATUS)
 
     def _describe_resource(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
@@ -317,14 +344,16 @@ class AttemptDiagnoser:
                 command = ""
             elif finding.cause_keys & categories.CONSTRAINT_BAN:
                 command = self._show_config
+            elif finding.cause_keys and finding.cause_keys <= _STATUS_CAUSES:
+                command = _SHOW_STATUS
             else:
-                command = "crm_mon -1rf"
+                command = ""
             viewpoint = find_viewpoint(world)  # Another partition may have another configuration.
             yield Clue((stray_copies, cause_keys), text, command, viewpoint.label if viewpoint else "")
         for cause in finding.causes:
             if cause.key in categories.CANNOT_START:
                 text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
-                yield Clue((cause.key, cause.fields.get("resource")), text, "crm_mon -1rf")
+                yield Clue((cause.key, cause.fields.get("resource")), text, _SHOW_STATUS)
 
     def _describe_node(self, finding: Explanation, world: World) -> Clue:
         """Describe the first reason why a node is missing. The others are mostly its consequences."""
@@ -332,17 +361,20 @@ class AttemptDiagnoser:
         # Render the finding as text, reduced to this one cause.
         text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
         node = next(iter(cause.nodes), finding.subject)  # The cause may be on another node than the missing one.
-        machine = world.machines[node]
         if cause.key == "join.firewall":
             return Clue(cause.key, text, _choose_firewall_command(world, node), node)
-        if machine.on and "corosync" in machine.packages and not machine.is_active("corosync.service"):
-            return Clue(cause.key, text, "journalctl -u corosync", node)
+        # The journal has the error only if Corosync has tried to start.
+        command = "journalctl -u corosync"
+        error = cause.fields.get("error")
+        if error and world.machines[node].on and error in Sandbox(world).run(node, command).stdout:
+            return Clue(cause.key, text, command, node)
         return Clue(cause.key, text)
 
     def _describe_login(self, text: str, world: World, device: str) -> Clue:
         """Add the commands that print the login of a fence device. The configuration listing masks the password."""
-        leaves = (leaf for leaf in _list_primitives(world) if leaf.configured_id == device)
-        names = [name for leaf in leaves for name in get_parameters(leaf) if name in _LOGIN_PARAMETERS]
+        resource = read_resources(world).get(device)  # Another partition may have configured it.
+        parameters = get_parameters(resource) if isinstance(resource, Primitive) else {}
+        names = [name for name in parameters if name in _LOGIN_PARAMETERS]
         return Clue(text, text, "; ".join(f"crm_resource -r {device} -g {name}" for name in names))
 
     # The mistakes that leave a healthy cluster
@@ -383,10 +415,28 @@ class AttemptDiagnoser:
             text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
             yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
 
+    def _find_missing_cleanup(self) -> Iterator[Clue]:
+        """Yield a cleanup, if past failures are all that keeps the goal from being met."""
+        viewpoint = find_viewpoint(self._session.world)
+        if viewpoint and read_fail_counts(self._session.world):
+            yield from self._try_remaining_step("clue.not_cleaned", self._cleanup, [viewpoint.node], _CLEANUP_PATTERN)
+
+    def _try_remaining_step(self, key: str, command: str, nodes: list[str], pattern: str) -> Iterator[Clue]:
+        """Yield the message `key` if `command` meets the goal when it runs on `nodes`. `pattern` matches its kind.
+
+        If the task asks for such a command, that gives the answer away, unless the learner has already tried one.
+        """
+        is_asked_for = re.search(pattern, "\n".join(self._right_lines))
+        if is_asked_for and not any(re.search(pattern, action.line) for action in self._commands.values()):
+            return
+        if nodes and self._would_advance([{"at": node, "run": command} for node in nodes]):
+            text = translate(key, self._lang, command=command, nodes=format_list(nodes, self._lang))
+            yield Clue(text, text, is_proven=True)
+
     def _find_misspelled_id(self) -> Iterator[Clue]:
         """Yield a clue for each new resource whose id is a misspelling of one that the goal asks for."""
-        existing = set(_list_resources(self._session.world))
-        created = existing - set(_list_resources(self._session.replay.initial_world))
+        existing = _index_resources(self._session.world).keys()
+        created = existing - _index_resources(self._session.replay.initial_world)
         missing = self._goal_words - existing
         for name in sorted(created - self._goal_words):
             for wanted in get_close_matches(name, missing, n=1, cutoff=0.75):
@@ -440,7 +490,7 @@ class AttemptDiagnoser:
         evidence = ""
         if len(used) > 1:
             key = "clue.reversed"
-            evidence = self._show_config
+            evidence = self._show_config if _is_cluster_wide(line) else ""
         elif used[0] in self._session.nodes:
             key = "clue.wrong_node"
         else:
@@ -453,10 +503,12 @@ class AttemptDiagnoser:
 
         The command has one name of the pair. The other is in the command too, or in the sample solution.
         """
-        expected = {name for data in self._solution for name in _NAME.findall(data.get("run", ""))}
+        expected = {name for _, line in self._sample_commands for name in _NAME.findall(line)}
         for index, action in self._list_changes():
+            if action.line in self._right_lines:  # It is right, even if a swap happens to help.
+                continue
             used = set(_NAME.findall(action.line))
-            resources = _list_resources(self._rewind(index).world)
+            resources = _index_resources(self._rewind(index).world)
             pairs = [*combinations(self._session.nodes, 2), *combinations(resources, 2)]
             pairs.sort(key=used.issuperset, reverse=True)  # Try first the pairs of which the command has both names.
             known = used | expected
@@ -473,6 +525,8 @@ class AttemptDiagnoser:
         local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
         for node in self._session.nodes:
             omitted = [action for action in local if (node, action.line) not in already_run]
+            if len(omitted) == 1:  # The task may need it several times.
+                omitted *= self._sample_commands.count((node, omitted[0].line)) or 1
             corrected = self._try_commands(omitted, node) if omitted else None
             if corrected is None:
                 continue
@@ -485,7 +539,7 @@ class AttemptDiagnoser:
             # If repeating the commands where they ran helps too, as with ssh, the node is not what is missing.
             if self._try_commands(omitted) or self._has_new_harm(corrected):
                 continue
-            command = mask_text("; ".join(action.line for action in omitted))
+            command = mask_text("; ".join(dict.fromkeys(action.line for action in omitted)))
             text = translate("clue.omitted_node", self._lang, command=command, node=node)
             yield Clue(text, text)
 
@@ -573,25 +627,20 @@ def _is_cluster_wide(line: str) -> bool:
     return line.startswith(("crm", "pcs", "cibadmin"))
 
 
-def _list_top_resources(world: World) -> list[Resource]:
-    cib = get_current_cib(world)
-    tops = unpack_cached(cib, int(world.now), world.timezone).resources if cib else []
-    return [top for top in tops if not top.removed]
-
-
-def _list_resources(world: World) -> list[str]:
-    return list(dict.fromkeys(resource.configured_id for top in _list_top_resources(world) for resource in top.walk()))
-
-
-def _list_primitives(world: World) -> list[Primitive]:
-    return [leaf for top in _list_top_resources(world) for leaf in top.leaves()]
+def _index_resources(world: World) -> dict[str, Resource]:
+    """Return the configured resources by id, without those that remain only in the status."""
+    return {name: resource for name, resource in read_resources(world).items() if not resource.top.removed}
 
 
 def _is_fence_device(world: World, name: str) -> bool:
-    return any(leaf.is_fence_device for leaf in _list_primitives(world) if leaf.configured_id == name)
+    resource = _index_resources(world).get(name)
+    return isinstance(resource, Primitive) and resource.is_fence_device
 
 
 def _read_addresses(world: World) -> dict[str, str]:
     """Return the address of each virtual IP resource."""
-    leaves = (leaf for leaf in _list_primitives(world) if leaf.agent[-1] in ("IPaddr", "IPaddr2"))
-    return {leaf.configured_id: get_parameters(leaf).get("ip", "") for leaf in leaves}
+    return {
+        name: get_parameters(resource).get("ip", "")
+        for name, resource in _index_resources(world).items()
+        if isinstance(resource, Primitive) and resource.agent[-1] in ("IPaddr", "IPaddr2")
+    }

@@ -269,10 +269,7 @@ class Task:
         Given `checkpoint`, the lesson's own cluster at the start of the step, they use the constraint IDs of `session`.
         """
         inputs = list(parse_solution(self.variant["solution"], session.nodes, self.variant.get("node", ""), tools))
-        for data in inputs:
-            if checkpoint and "run" in data:
-                data["run"] = adapt_constraint_ids(data["run"], checkpoint, session.world)
-        return inputs
+        return adapt_constraint_ids(inputs, checkpoint, session.world) if checkpoint else inputs
 
     def list_solution(self, tools: str = "crm", nodes: Sequence[str] = ()) -> Inputs:
         """Return the solution for `tools`, with the waits between its inputs. `nodes` defaults to the setup's."""
@@ -423,6 +420,7 @@ class Task:
             session,
             goal.condition,
             self.list_solution(tools, session.nodes),
+            right_lines={data.get("run", "") for each in TOOLS for data in self.list_solution(each, session.nodes)},
             is_improved=partial(_meets_all, [goal, *met]),
             meets_goals=partial(_meets_all, [*unmet, *met]),
             has_new_harm=partial(self._has_new_harm, session),
