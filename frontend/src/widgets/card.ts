@@ -6,6 +6,7 @@ import { chooseLanguage, TEXTS } from "../texts";
 import { createCardForm } from "./card_form";
 import { render as renderTerminal } from "./terminal";
 import { findSlot, SLOT_EVENT } from "./terminal_slot";
+import { guardButtons } from "./typing_guard";
 import type { ViewContext } from "./view";
 
 const SECTIONS = ["instruction", "feedback", "details", "verdict"] as const;
@@ -147,6 +148,7 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     showTerminal(false);
   });
   document.addEventListener(SLOT_EVENT, placeTerminal, { signal });
+  guardButtons(el, signal);
   model.on("change:content", draw);
   draw();
 }

@@ -30,3 +30,23 @@ export class TypingGuard {
     if ([...this.typed].every((key) => shortcuts.includes(key))) this.reset();
   }
 }
+
+/** Keep text that is typed while a button inside `root` has the focus from pressing it. */
+export function guardButtons(root: HTMLElement, signal: AbortSignal): void {
+  const typing = new TypingGuard();
+  const isOnButton = ({ target }: Event) => target instanceof HTMLButtonElement && root.contains(target);
+
+  function onKeyDown(event: KeyboardEvent): void {
+    if (!isOnButton(event)) typing.reset();
+    else if (typing.press(event.key)) event.preventDefault();
+  }
+
+  function onKeyUp(event: KeyboardEvent): void {
+    if (isOnButton(event) && typing.blocks(event.key)) event.preventDefault(); // Space presses on release
+  }
+
+  const options = { capture: true, signal }; // the notebook's handlers stop some keys before they reach `root`
+  window.addEventListener("keydown", onKeyDown, options);
+  window.addEventListener("keyup", onKeyUp, options);
+  window.addEventListener("mousedown", () => typing.reset(), options);
+}

@@ -169,3 +169,20 @@ def test_exercise_is_solved_on_its_board_by_keyboard(lab_page: LabPage) -> None:
     keys.type("crm resource clear web\n")
     card.and_(page.locator("[data-hasim-card=done]")).wait_for()
     assert "Exercise 1" in page.inner_text(FRONT_TAB)
+
+
+def test_command_typed_after_a_click_on_a_card_presses_nothing(lab_page: LabPage) -> None:
+    page, keys = lab_page.page, lab_page.page.keyboard
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("08-fencing.ipynb", "en")
+    lab_page.run_cell("start")
+    lab_page.run_cell("race-cut")  # This step has no terminal that would take the focus.
+    page.click(".hasim-step-hint")
+    page.wait_for_selector(".hasim-card-hint")
+    page.evaluate("() => { window.clicks = 0; window.addEventListener('click', () => window.clicks++, true); }")
+    keys.type("crm status\n")
+    assert page.evaluate("window.clicks") == 0
+    keys.press("Tab")
+    keys.press("Shift+Tab")
+    keys.press("Enter")
+    page.wait_for_selector(".hasim-card-hint >> nth=1")
