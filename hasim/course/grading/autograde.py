@@ -20,6 +20,7 @@ from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
 from hasim.course.variants import Table
 from hasim.i18n import translate
+from hasim.i18n.display import truncate
 from hasim.replay.files.autosave_journal import (
     ATTEMPT_KEY,
     FIRST_ANSWER_KEY,
@@ -165,9 +166,7 @@ class SessionGrade:
 
 def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
     """Return at most `limit` characters of untrusted text, replacing those that cannot be encoded."""
-    if len(text) > limit:
-        text = text[: limit - 1] + "…"
-    return text.encode(errors="replace").decode()
+    return truncate(text, limit).encode(errors="replace").decode()
 
 
 def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeStatus.FAILED) -> SessionGrade:

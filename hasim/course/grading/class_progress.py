@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
+from io import StringIO
 from typing import Any
+
+from rich.console import Console
+from rich.table import Table
+from rich.text import Text
 
 from hasim.core.errors import SessionError
 from hasim.course.grading.autograde import MAX_INPUTS, SessionGrade
 from hasim.course.lessons.progress import Progress
 from hasim.i18n import translate
-from hasim.i18n.display import measure_width
 from hasim.replay.files.autosave_journal import parse_journal
 
 _MAX_CELL_WIDTH, _MAX_PROBLEM_WIDTH = 40, 120
 """The maximum widths of a cell and of a problem description, in terminal columns."""
+_MAX_TABLE_WIDTH = 500
+"""More than all cells together, so that the table is never squeezed."""
 _COLUMNS = ("idle", "learner", "notebook", "progress", "solved", "open", "last")
 
 
@@ -110,17 +117,15 @@ def format_progress_table(rows: Iterable[LearnerProgress], lang: str) -> str:
         idle_minutes = row.idle_minutes or 0
         return has_sessions, -idle_minutes, row.learner
 
-    ordered = sorted(rows, key=rank)
-    headings = [translate(f"class.{name}", lang) for name in _COLUMNS]
-    table = [headings, *(_format_row(row, lang) for row in ordered)]
-    notes = ["", *(_format_problems(row, lang) for row in ordered)]
-    columns = zip(*table, strict=True)
-    widths = [max(map(measure_width, column)) for column in columns]
-    lines = []
-    for cells, note in zip(table, notes, strict=True):
-        padded = map(_pad, cells, widths)
-        lines.append("  ".join([*padded, note]).rstrip() + "\n")
-    return "".join(lines)
+    table = Table(box=None, pad_edge=False)
+    for name in _COLUMNS:
+        table.add_column(translate(f"class.{name}", lang), no_wrap=True)
+    for row in sorted(rows, key=rank):
+        cells = [*_format_row(row, lang), _format_problems(row, lang)]
+        table.add_row(*map(Text, cells))  # A string would be read as markup.
+    output = StringIO()
+    Console(file=output, width=_MAX_TABLE_WIDTH, color_system=None, force_jupyter=False).print(table)
+    return re.sub(" +$", "", output.getvalue(), flags=re.MULTILINE)
 
 
 def _format_problems(row: LearnerProgress, lang: str) -> str:
@@ -144,13 +149,6 @@ def _format_row(row: LearnerProgress, lang: str) -> list[str]:
 
 def _truncate(text: str, width: int = _MAX_CELL_WIDTH) -> str:
     """Truncate text to the cell width and replace control characters, which could affect the terminal."""
-    line = "".join(char if char.isprintable() else " " for char in text[: width + 1])
-    while measure_width(line) > width:
-        # Wide characters can make a line too wide even if it has no more characters than columns.
-        kept = line[: width - 1] if len(line) > width else line[:-2]
-        line = kept + "…"
-    return line
-
-
-def _pad(text: str, width: int) -> str:
-    return text + " " * (width - measure_width(text))
+    line = Text("".join(char if char.isprintable() else " " for char in text[: width + 1]))
+    line.truncate(width, overflow="ellipsis")
+    return line.plain

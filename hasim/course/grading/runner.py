@@ -146,15 +146,17 @@ def grade_class(
     """
     own_lessons = list_lessons_beside(options.exercise_file)
     if tasks:
+        missing_key = "grade.no-exam"
         assigned = [_remove_homework(submission, tasks) for submission in submissions]
     else:
+        missing_key = "grade.no-homework"
         exam_ids = list_exam_ids(load_exercise_file(options.exercise_file) if options.exercise_file else {})
         assigned = [_remove_exam(submission, exam_ids) for submission in submissions]
     results = SessionGrader(options).grade_all(assigned, tasks, progress)
     learners = []
     for whole, submission, graded in zip(submissions, assigned, results, strict=True):
-        learner = _collect_grades(submission, graded, tasks, own_lessons, options.lang)
-        learner = _account_for_missing_work(learner, whole, options.lang, is_exam=bool(tasks))
+        learner = _collect_grades(submission, graded, own_lessons, options.lang)
+        learner = _account_for_missing_work(learner, whole, missing_key, options.lang)
         has_omitted_exam = not tasks and submission.sessions != whole.sessions
         learners.append(replace(learner, has_omitted_exam=has_omitted_exam))
     return learners
@@ -167,20 +169,17 @@ def _remove_exam(submission: LearnerSubmission, exam_ids: Collection[str]) -> Le
 
 
 def _remove_homework(submission: LearnerSubmission, tasks: Collection[str]) -> LearnerSubmission:
-    """Return a submission without its lessons. One that lacks the exam keeps them, because it may be the wrong file."""
-    if not any(read_exercise_name(session.text) in tasks for session in submission.sessions):
-        return replace(submission, done_keys=set())
+    """Return a submission without its lessons. One that lacks the exam keeps its unused files, so they are named."""
     sessions = [session for session in submission.sessions if _should_grade(read_exercise_name(session.text), tasks)]
     # A download also has the lesson that was open, even without work.
     lessons = submission.used_notebooks | {name + NOTEBOOK_SUFFIX for name in load_builtin()}
-    unused = [name for name in submission.unused if name not in lessons]
+    unused = [name for name in submission.unused if name not in lessons or not sessions]
     return replace(submission, sessions=sessions, unused=unused, done_keys=set())
 
 
 def _collect_grades(
     submission: LearnerSubmission,
     graded: Mapping[SubmittedSession, SessionGrade],
-    tasks: Collection[str],
     own_lessons: Sequence[Lesson],
     lang: str,
 ) -> LearnerGrades:
@@ -197,8 +196,11 @@ def _collect_grades(
     remarks += submission.remarks
     remarks += [f"{session.name}: {grade.remark}" for session, grade in graded.items() if grade.remark]
     # In a learner's own lesson folder, it is normal that most files have nothing to grade.
-    uncounted = {} if submission.is_workspace and grades else _find_uncounted_files(submission, tasks)
-    files_by_message = uncounted | _find_merged_files(submission)
+    unused = set() if submission.is_workspace and grades else set(submission.unused)
+    if grades:
+        unused.discard(LOG_FILE)  # hasim itself writes the practice log beside the learner's work.
+    found = {"grade.no-work": unused, "grade.merged": _find_merged_files(submission)}
+    files_by_message = {key: sorted(map(shorten, names)) for key, names in found.items() if names}
     remarks += [translate(key, lang, files=_format_file_names(names)) for key, names in files_by_message.items()]
     notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
     if not (submission.is_on_roster or submission.is_empty):
@@ -207,12 +209,11 @@ def _collect_grades(
     return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started, notices)
 
 
-def _account_for_missing_work(
-    learner: LearnerGrades, whole: LearnerSubmission, lang: str, *, is_exam: bool
-) -> LearnerGrades:
+def _account_for_missing_work(learner: LearnerGrades, whole: LearnerSubmission, key: str, lang: str) -> LearnerGrades:
     """Give a learner without an attempt that counts a total of 0 if there is no file, and otherwise a blank one.
 
     `whole` is everything that the learner has submitted. It may be the wrong file, such as only the exam.
+    `key` is the message that says so.
     """
     if any(is_in_total(grade.exercise) and grade.status is not GradeStatus.UNANSWERED for grade in learner.grades):
         return learner
@@ -220,25 +221,13 @@ def _account_for_missing_work(
         return replace(learner, remarks=(*learner.remarks, translate("grade.nothing", lang)))
     remarks = learner.remarks
     names = sorted({shorten(session.name) for session in whole.sessions if read_exercise_name(session.text)})
-    if names and not is_exam:
-        remarks += (translate("grade.no-homework", lang, files=_format_file_names(names)),)
+    if names:
+        remarks += (translate(key, lang, files=_format_file_names(names)),)
     return replace(learner, remarks=remarks, has_unread_work=True)
 
 
-def _find_uncounted_files(submission: LearnerSubmission, tasks: Collection[str]) -> dict[str, list[str]]:
-    """Return the names of the files that have nothing to grade, by the key of the message that says why."""
-    exercises = [(session.name, read_exercise_name(session.text)) for session in submission.sessions]
-    counted = {name for name, exercise in exercises if _should_grade(exercise, tasks)}
-    with_exercises = {name for name, exercise in exercises if exercise}
-    unused = set(submission.unused)
-    if counted:
-        unused.discard(LOG_FILE)  # hasim itself writes the practice log beside the learner's work.
-    found = {"grade.no-work": unused, "grade.no-exam": with_exercises - counted}
-    return {key: sorted(map(shorten, names)) for key, names in found.items() if names}
-
-
-def _find_merged_files(submission: LearnerSubmission) -> dict[str, list[str]]:
-    """Return the names of the files that could belong to different learners, as `_find_uncounted_files` does.
+def _find_merged_files(submission: LearnerSubmission) -> set[str]:
+    """Return the names of the files that could belong to different learners.
 
     They were assigned to one learner by their names, or are notebooks with the same exercise.
     """
@@ -247,8 +236,7 @@ def _find_merged_files(submission: LearnerSubmission) -> dict[str, list[str]]:
         if get_file_kind(session.name) == NOTEBOOK_SUFFIX and (exercise := read_exercise_name(session.text)):
             notebooks_by_exercise[exercise].add(session.name)
     groups = (submission.sources, *notebooks_by_exercise.values())
-    names = {name for group in groups if len(group) > 1 for name in group}
-    return {"grade.merged": sorted(map(shorten, names))} if names else {}
+    return {name for group in groups if len(group) > 1 for name in group}
 
 
 def _format_file_names(names: Sequence[str]) -> str:

@@ -20,6 +20,7 @@ from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.course.grading.autograde import shorten
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX, SESSION_SUFFIX, SubmittedFile, select_work
 from hasim.course.learner.copies import parse_copy
 from hasim.course.learner.record import DONE_PREFIX, PREDICTION_PREFIX, RECORD_SUFFIX, NotebookRecord, find_record_data
@@ -27,7 +28,6 @@ from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
 from hasim.host_files import HIDDEN_FOLDER, read_bytes
 from hasim.i18n import translate
-from hasim.i18n.display import truncate
 
 ARCHIVE_SUFFIX = ".zip"
 SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
@@ -326,7 +326,7 @@ class SubmissionReader:
 
 
 def _clean_text(value: object) -> str:
-    return truncate(value, MAX_ANSWER_CHARACTERS).encode(errors="replace").decode() if isinstance(value, str) else ""
+    return shorten(value, MAX_ANSWER_CHARACTERS) if isinstance(value, str) else ""
 
 
 def _extract_work(kind: str, data: bytes) -> tuple[NotebookRecord, object]:
