@@ -50,8 +50,6 @@ _BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
 """The least width of an outage, and its limit in a narrow column."""
 _MAX_LABEL_LINES: Final = 5
 _KEY_ORDER: Final = ("verb", "key")
-_MAX_KEY_ROWS: Final = 2
-"""The key explains fail counts and thresholds only within this many rows."""
 _Bars: TypeAlias = tuple[ServiceBlock, list[Outage]]
 """A block and its outages in the unit of the x axis."""
 
@@ -132,7 +130,8 @@ def measure_column(labels: Sequence[StepLabel]) -> float:
     """Return the least width of a column, in which each label has its symbol or else its verb."""
     words = [word for label in labels if not label.symbol for word in label.verb.split()]
     widths = [measure_label(word) + _WORD_GAP_EM + 0.01 for word in words]
-    return max([_MIN_COLUMN_EM, *widths, *(measure_label(label.repeats) + 0.1 for label in labels)])
+    widths += [measure_label(text) + 0.1 for label in labels for text in (label.symbol, label.repeats)]
+    return max([_MIN_COLUMN_EM, *widths])
 
 
 def count_fitting(sides: Sequence[Sequence[StepLabel]], width: float, start: float = 1) -> int:
@@ -153,7 +152,9 @@ def measure_words(labels: Sequence[StepLabel]) -> float:
     verbs = [word for label in labels for word in (*label.verb.split(), label.repeats)]
     parts = [part for label in labels for text in label.details for part in _split_at_hyphens(text)]
     details = [min(measure_label(part), _MAX_WORD_EM) for part in parts]
-    return max([_DURATION_EM + _MIN_OUTAGE_EM, *details, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
+    # The label of several actions must wrap into the lines under a column, of which few are full.
+    wrapped = [measure_label(label.verb) / (_MAX_LABEL_LINES - 2) for label in labels]
+    return max([_DURATION_EM + _MIN_OUTAGE_EM, *details, *wrapped, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
 
 
 def format_column(label: StepLabel, width: float, max_lines: int = _MAX_LABEL_LINES) -> list[str]:
@@ -298,7 +299,9 @@ class BlockChart(LaneChart):
             if lines[0] in (label.symbol, OTHER_SYMBOL) or hidden:
                 lengths.setdefault(f"{label.symbol or OTHER_SYMBOL} {label.verb}", []).extend(hidden)
         texts = [f"{verb} {join_with_commas(details, self.lang)}".strip() for verb, details in lengths.items()]
-        return [KeyEntry(text, color=self.palette.text, gid="verb") for text in texts]
+        # The words of a shared column can take several rows.
+        rows = [row for text in texts for row in wrap_text(text, self.key_width, SMALL_FONT_SCALE)]
+        return [KeyEntry(row, color=self.palette.text, gid="verb") for row in rows]
 
     def list_notes(self) -> list[KeyEntry]:
         """Return the notes that count the services, lanes and fail counts that do not fit."""
@@ -314,8 +317,8 @@ class BlockChart(LaneChart):
         texts = [translate(key, self.lang, number=number) for key, number in counts.items() if number]
         return [KeyEntry(text, color=self.palette.error, gid="omitted") for text in texts]
 
-    def list_legend(self) -> tuple[list[KeyEntry], list[KeyEntry]]:
-        """Return the entries of the key that are needed to read the chart, and those that only help."""
+    def list_legend(self) -> list[KeyEntry]:
+        """Return an entry of the key for each kind of mark that is drawn."""
         entries = self._list_symbol_key()
         lanes: list[Lane] = []
         counted: list[Lane] = []
@@ -329,7 +332,7 @@ class BlockChart(LaneChart):
         duplicated = {block.name if is_named else "": block.duplicated.current for block in self.blocks}
         entries += self.list_outage_key(outages, duplicated)
         entries += self.list_lane_key(lanes, has_conflict=any(outage.state == "conflict" for outage in outages))
-        return entries, self.list_count_key(counted)
+        return entries + self.list_count_key(counted)
 
     @cached_property
     def _tall_strips(self) -> set[str]:
@@ -368,10 +371,18 @@ class BlockChart(LaneChart):
         omitted = ((block, lane) for block, lane in lanes if (lane.resource, lane.node) not in shown)
         return any(is_needed(block, lane, self._concerned_lanes) for block, lane in omitted)
 
-    def _find_lanes(self, step: TimelineStep, blocks: Sequence[ServiceBlock]) -> list[Lane]:
-        """Return the first lane of each node that a step concerned. More symbols would look like more actions."""
-        by_block = [block.find_lanes(step, self.timeline.resources) for block in blocks]
-        return list({lane.node: lane for lanes in reversed(by_block) for lane in lanes}.values())
+    def _find_lanes(self, step: TimelineStep, blocks: Sequence[ServiceBlock]) -> dict[Lane, str]:
+        """Return the first lane of each node that a step concerned, with the symbol of the first action there.
+
+        More symbols would look like more actions.
+        """
+        by_node: dict[str, tuple[Lane, str]] = {}
+        actions = step.commands or [step]
+        for action, label in zip(actions, label_steps(actions, self.lang), strict=True):
+            for block in blocks:
+                for lane in block.find_lanes(action, self.timeline.resources):
+                    by_node.setdefault(lane.node, (lane, label.symbol or OTHER_SYMBOL))
+        return dict(by_node.values())
 
     def arrange(self, height: float, key: Sequence[Sequence[KeyEntry]]) -> list[Mark]:
         """Place the blocks below the key from `fit_charts`, and return the marks of the key."""
@@ -483,15 +494,15 @@ class BlockChart(LaneChart):
     def _list_symbols(self, block: ServiceBlock, rows: _BlockRows) -> Iterator[Label]:
         """Yield the symbol of each step in the lanes that it concerned, unless the columns are narrow."""
         scale = self.full_scale
-        for number, (step, label) in enumerate(zip(self.steps, self.labels, strict=True), 1):
+        for number, (step, symbols) in enumerate(zip(self.steps, self._marked, strict=True), 1):
             if not self.has_columns or step.is_quiet or not scale.left <= number <= scale.right:
                 continue
             for lane, row in zip(block.lanes, rows.lanes, strict=True):
                 # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
                 has_room = scale.unit >= (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM)
-                if has_room and lane in self._marked[number - 1]:
+                if has_room and lane in symbols:
                     x = scale.locate(number - 0.5) + SYMBOL_EM / 2 + 0.05
-                    yield Label(x, row.label_y, label.symbol or OTHER_SYMBOL, gid=f"symbol:{number}")
+                    yield Label(x, row.label_y, symbols[lane], gid=f"symbol:{number}")
 
     def list_column_marks(self) -> list[Mark]:
         """Return the gaps between the columns, and their labels if the Axes has no ticks."""
@@ -535,24 +546,15 @@ def fit_charts(
     row_count = 0
     # Omissions need notes, which can take another row and so cause more omissions.
     while True:
-        needed: list[KeyEntry] = []
-        helpful: list[KeyEntry] = []
+        entries: list[KeyEntry] = []
         for chart in charts:
             chart.fit((height - row_count * LINE_HEIGHT) / len(charts))
-            entries, extras = chart.list_legend() if legend else ([], [])
-            needed += entries
-            helpful += extras
+            entries += chart.list_legend() if legend else []
         omissions = max((chart.list_notes() for chart in charts), key=len)
-        short = charts[0].wrap_key([*notes, *omissions, *_sort_key(needed)])
-        if len(short) <= row_count:
-            break
-        row_count = len(short)
-    full = charts[0].wrap_key([*notes, *omissions, *_sort_key(needed + helpful)])
-    room = (height - len(full) * LINE_HEIGHT) / len(charts)
-    has_room = len(full) <= _MAX_KEY_ROWS and all(
-        chart.heights.measure_blocks(chart.blocks) + chart.measure_labels() <= room for chart in charts
-    )
-    return full if has_room or len(full) == len(short) else short
+        key = charts[0].wrap_key([*notes, *omissions, *_sort_key(entries)])
+        if len(key) <= row_count:
+            return key
+        row_count = len(key)
 
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:

@@ -138,7 +138,7 @@ class LaneChart(TimeChart):
                 box = Box(SWATCH, self._get_count_fill(is_at_threshold=is_at_threshold))
                 entries.append(KeyEntry(translate(message, self.lang), (box,)))
         thresholds = (period for lane in lanes for period in lane.threshold.list_periods() if period.value)
-        if True not in visible and any(self.scale.overlaps(start, end) for start, end, _ in thresholds):
+        if any(self.scale.overlaps(start, end) for start, end, _ in thresholds):
             line = Rule((0, 0), (0, 0), self.palette.error, is_dashed=True)
             entries.append(KeyEntry(translate("plot.threshold_line", self.lang), (line,)))
         return entries

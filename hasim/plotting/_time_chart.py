@@ -321,10 +321,15 @@ class TimeChart:
 
     # The key
 
+    @property
+    def key_width(self) -> float:
+        """The width of a row of the key."""
+        return self.width + self.indent - 0.6  # Font hinting can make a text wider than measured.
+
     def wrap_key(self, entries: Iterable[KeyEntry]) -> list[list[KeyEntry]]:
         """Divide the distinct entries of the key into rows, shortening any entry that is wider than a row."""
         rows: list[list[KeyEntry]] = []
-        row_width = self.width + self.indent - 0.6  # Font hinting can make a text wider than measured.
+        row_width = self.key_width
         for entry in dict.fromkeys(entries):
             max_text_width = row_width - 2 if entry.swatch else row_width
             entry = entry._replace(text=shorten_text(entry.text, max_text_width, SMALL_FONT_SCALE))

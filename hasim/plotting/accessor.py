@@ -202,6 +202,7 @@ class PlotAccessor:
         matplotlib.axes.Axes
             Column n is centered on x = n, and column 0 is the start. Five or more identical steps share a column,
             and so do consecutive commands that neither act on the cluster nor change anything in the plot.
+            Actions also share one if the next begins before the previous has taken effect.
             On a time axis, x is in simulated seconds, even if the ticks show minutes, hours, or days.
             The y axis has no scale; `Session.failcounts` returns the numbers.
             The plot replaces its artists when the Axes is resized or zoomed, which discards changes made to them.

@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
-from hasim.replay.history.timeline_steps import TimelineStep
+from hasim.replay.history.timeline_steps import TimelineStep, list_boundaries
 from hasim.replay.log.verbs import format_verb, get_verb_specs
 from hasim.views.labels import join_with_commas
 
@@ -40,7 +40,8 @@ def label_steps(steps: Iterable[TimelineStep], lang: str, node_names: Mapping[st
     labels = []
     for step in steps:
         if step.commands:
-            labels.append(StepLabel("", translate("plot.commands", lang, count=step.repeats)))
+            count = StepLabel("", translate("plot.commands", lang, count=step.repeats))
+            labels.append(count if step.is_quiet else _join_labels(step.commands, lang, node_names))
             continue
         spec = get_verb_specs().get(step.verb)
         symbol = spec.symbol if spec else ""
@@ -51,6 +52,14 @@ def label_steps(steps: Iterable[TimelineStep], lang: str, node_names: Mapping[st
         repeats = f"×{step.repeats}" if step.repeats > 1 else ""
         labels.append(StepLabel(symbol, verb, repeats, _list_details(step, lang, node_names)))
     return labels
+
+
+def _join_labels(steps: Sequence[TimelineStep], lang: str, node_names: Mapping[str, str] = {}) -> StepLabel:
+    """Return one label with the words and the distinct symbols of several steps."""
+    counts = Counter(label_steps(steps, lang, node_names))
+    symbols = {label.symbol or OTHER_SYMBOL: None for label in counts}
+    texts = [f"{label} ×{count}" if count > 1 else f"{label}" for label, count in counts.items()]
+    return StepLabel("".join(symbols), join_with_commas(texts, lang))
 
 
 def _list_details(step: TimelineStep, lang: str, node_names: Mapping[str, str]) -> tuple[str, ...]:
@@ -72,23 +81,29 @@ def _list_details(step: TimelineStep, lang: str, node_names: Mapping[str, str]) 
 def describe_step(step: TimelineStep, lang: str) -> str:
     """Return all words of a step, with a list of the commands that it stands for."""
     (label,) = label_steps([step], lang)
-    if not step.commands:
-        return str(label)
-    counts = Counter(map(str, label_steps(step.commands, lang)))
-    commands = [f"{text} ×{count}" if count > 1 else text for text, count in counts.items()]
-    return f"{label}: {join_with_commas(commands, lang)}"
+    if step.commands and step.is_quiet:
+        return f"{label}: {_join_labels(step.commands, lang)}"
+    return f"{label}"
 
 
 def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]:
     """Return the aligned steps of each session, with one step for each run that all of them have.
 
-    A run consists of quiet commands, or of many identical steps.
+    A run consists of quiet commands, or of many identical steps. Steps whose effects overlap in any session also become
+    one, because an effect would otherwise seem to be that of the next step.
     """
+    columns: list[tuple[TimelineStep, ...]] = []
+    for column in zip(*sessions, strict=True):
+        if any(step.shares_column for step in column):
+            columns[-1] = tuple(map(_merge_commands, columns[-1], column))
+        else:
+            columns.append(column)
+
     merged: list[tuple[TimelineStep, ...]] = []
-    for identities, group in groupby(zip(*sessions, strict=True), key=_identify_column):
+    for identities, group in groupby(columns, key=_identify_column):
         run = list(group)
         if not identities:
-            run = [tuple(map(_merge_commands, zip(*run, strict=True)))]
+            run = [tuple(map(_merge_commands, *run))]
         elif len(run) >= _LONG_RUN_STEPS:
             run = [tuple(step._replace(repeats=len(run)) if step.verb else step for step in run[0])]
         merged += run
@@ -103,12 +118,20 @@ def _identify_column(column: Sequence[TimelineStep]) -> list[object]:
     return []
 
 
-def _merge_commands(run: Sequence[TimelineStep]) -> TimelineStep:
-    commands = tuple(step for step in run if step.verb)
+def _merge_commands(*run: TimelineStep) -> TimelineStep:
+    commands = tuple(part for step in run for part in step.commands or [step] if part.verb)
     if len(commands) < 2:
         return commands[0] if commands else run[0]
     time = commands[0].time
-    return TimelineStep(time, "commands", repeats=len(commands), is_immediate=False, is_quiet=True, commands=commands)
+    return TimelineStep(
+        time,
+        "commands",
+        repeats=len(commands),
+        is_immediate=list_boundaries(commands)[0] == time,
+        is_quiet=all(step.is_quiet for step in commands),
+        commands=commands,
+        source=commands,
+    )
 
 
 def align_steps(

@@ -84,6 +84,12 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
     """Yield what the Board's timeline draws without a word in its key, and whether the key is too long."""
     key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
     yield from _find_unlabeled_shapes(ax, key, lang)
+    has_threshold = any(str(line.get_gid()).startswith("threshold:") for line in ax.lines)
+    if has_threshold and translate("plot.threshold_line", lang) not in key:
+        yield "the threshold line has no label"
+    has_count = any(str(patch.get_gid()).startswith("failcount:") for patch in ax.patches)
+    if has_count and {translate("plot.fail_count", lang), translate("plot.at_threshold", lang)}.isdisjoint(key):
+        yield "the fail counts have no label"
     columns = read_columns(ax)
     for first_line, *_ in columns:
         is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.

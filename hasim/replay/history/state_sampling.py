@@ -28,6 +28,7 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
+from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -129,6 +130,8 @@ class ProgramRun(NamedTuple):
     end: float
     has_intervened: bool
     """Whether it changed anything."""
+    is_early: bool
+    """Whether the cluster was still reacting to something when it began."""
 
 
 class StateSampler:
@@ -589,6 +592,7 @@ class _SampledWorld(Simulation):
             return
 
         start = self.time / 1000
+        is_early = not is_only_monitoring(self)
         self.detect_intervention()
         if self._baseline is None and len(self.programs) < _MAX_WATCHED_PROGRAMS:
             self._reset_baseline()
@@ -600,7 +604,8 @@ class _SampledWorld(Simulation):
             self._depth -= 1
             self.detect_intervention()
             has_intervened = is_watched and self._baseline is None  # A detected change clears the baseline.
-            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, self.time / 1000, has_intervened))
+            end = self.time / 1000
+            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, end, has_intervened, is_early))
 
     def detect_intervention(self) -> None:
         """Set `has_intervened` if the state has changed since the last event, which only the command can cause."""

@@ -26,7 +26,8 @@ from hasim.replay.history.timeline import (
 )
 from hasim.replay.history.timeline_steps import TimelineStep, join_steps, list_user_steps
 from hasim.replay.log.steps import Step
-from hasim.simulator.stack import World
+from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.http_client import OK
 from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
@@ -152,9 +153,14 @@ class TimelineBuilder:
         # No sample shows a confirmed fencing, and an action can take effect just after its first sample.
         time = before.time / 1000
         confirms_fencing = any(event.time == time for event in trace.fencings)
-        is_sudden = confirms_fencing or (action is not None and time != previous.last_change)
-        if user_steps and trace.samples[0] == previous.samples[-1] and not is_sudden:
-            user_steps[0] = user_steps[0]._replace(is_immediate=False)
+        follows_change = time == previous.last_change
+        is_sudden = confirms_fencing or (action is not None and not follows_change)
+        if user_steps:
+            first = user_steps[0]
+            is_immediate = first.is_immediate and (is_sudden or trace.samples[0] != previous.samples[-1])
+            # The changes of one millisecond cannot be divided between two steps.
+            is_early = (is_immediate and follows_change) or not is_only_monitoring(Simulation(before))
+            user_steps[0] = first._replace(is_immediate=is_immediate, is_early=is_early)
         return trace._replace(action=action, user_steps=user_steps, described=last_step)
 
     def _trace(self, before: World, step: Step, previous: _StepTrace) -> _StepTrace:

@@ -49,10 +49,16 @@ class TimelineStep(NamedTuple):
         The number of steps that it stands for.
     is_immediate : bool
         Whether it changed the cluster at `time`. Otherwise, any change at that time belongs to the step before it.
+    is_automatic : bool
+        Whether the cluster did it by itself.
+    is_early : bool
+        Whether it began while the cluster was still reacting to an earlier step.
+    shares_column : bool
+        Whether an effect of the previous step may begin after this one, so that they need a common column.
     is_quiet : bool
         Whether it is a command that is no action on the cluster, and during which nothing changed in the timeline.
     commands : tuple of TimelineStep
-        The quiet steps that it stands for, if its verb is "commands".
+        The steps that it stands for, if its verb is "commands".
     source : tuple
         Its inputs or the words of its command, which tell apart steps with the same label. They are never shown.
         A kill has none, because its process ID makes no difference.
@@ -66,6 +72,9 @@ class TimelineStep(NamedTuple):
     is_skipped: bool = False
     repeats: int = 1
     is_immediate: bool = True
+    is_automatic: bool = False
+    is_early: bool = False
+    shares_column: bool = False
     is_quiet: bool = False
     commands: tuple[TimelineStep, ...] = ()
     source: tuple[object, ...] = ()
@@ -109,7 +118,7 @@ def _describe_program(before: World, step: Step, program: ProgramRun, sampler: S
     if verb == "cleanup":
         nodes = nodes or _find_cleaned_nodes([step])
     source = () if verb == "kill" else tuple(program.arguments)
-    return TimelineStep(program.start, verb, tuple(targets), nodes, source=source)
+    return TimelineStep(program.start, verb, tuple(targets), nodes, is_early=program.is_early, source=source)
 
 
 def _list_refusals(
@@ -169,9 +178,10 @@ def _list_cluster_steps(episode: Episode) -> Iterator[TimelineStep]:
         # A failed monitor that is not the first trigger has only detected an earlier one.
         is_consequence = trigger.kind == "monitor_failed" and trigger is not episode.triggers[0]
         if trigger.kind in _VERBS_BY_TRIGGER and not is_consequence:
-            yield TimelineStep(trigger.time / 1000, _VERBS_BY_TRIGGER[trigger.kind], trigger.resources, trigger.nodes)
+            verb = _VERBS_BY_TRIGGER[trigger.kind]
+            yield TimelineStep(trigger.time / 1000, verb, trigger.resources, trigger.nodes, is_automatic=True)
     if not episode.triggers and episode.outcomes:
-        yield TimelineStep(episode.start / 1000, "reaction")
+        yield TimelineStep(episode.start / 1000, "reaction", is_automatic=True)
 
 
 def join_steps(
@@ -194,14 +204,28 @@ def join_steps(
             joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
         else:
             joined.append(step)
+    return tuple(_mark_steps(joined, changes))
 
+
+def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iterator[TimelineStep]:
+    """Yield the steps with `is_quiet` and `shares_column` set."""
     actions = get_verb_specs().keys() - {"edit"}
-    commands = [index for index, step in enumerate(joined) if step.verb not in actions]
-    boundaries = [*list_boundaries(joined), inf] if commands else []
-    for index in commands:
-        if bisect_left(changes, boundaries[index]) == bisect_left(changes, boundaries[index + 1]):
-            joined[index] = joined[index]._replace(is_quiet=True)
-    return tuple(joined)
+    earlier_counts = [bisect_left(changes, time) for time in (*list_boundaries(steps), inf)]
+    is_pending = False  # Whether an effect of the previous column may be yet to begin.
+    action_time = -inf
+    for step, (before, after) in zip(steps, pairwise(earlier_counts), strict=True):
+        has_changes = before < after
+        is_action = step.verb in actions
+        is_wait = step.verb == "wait"
+        is_simultaneous = step.time == action_time and not step.is_automatic
+        shares_column = not is_wait and (is_simultaneous or (is_pending and step.is_early))
+        yield step._replace(is_quiet=not (is_action or has_changes), shares_column=shares_column)
+
+        # The changes during an early step may all be due to the steps before it.
+        has_taken_effect = has_changes and not step.is_early
+        is_pending = shares_column or not (has_taken_effect or is_wait or step.is_skipped)
+        if is_action and not step.is_skipped:
+            action_time = step.time
 
 
 def list_boundaries(steps: Sequence[TimelineStep]) -> list[float]:
