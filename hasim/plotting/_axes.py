@@ -23,14 +23,14 @@ from matplotlib.text import Text
 from matplotlib.textpath import text_to_path
 from matplotlib.typing import ColorType
 
-from hasim.i18n.display import measure_width
+from hasim.i18n.display import UNIT_PATTERN, measure_width
 from hasim.views.palette import DARK, LIGHT, Palette
 
 SMALL_FONT_SCALE: Final = 0.92
 """The size of secondary text, which is 11 px if the main text is 12 px."""
 _MIN_FONT_POINTS: Final = 5.5
-_WORD: Final = re.compile(r"[（「]?(?:[!-~“”×]+|[ァ-ー]+|\S)[、。）」:]* ?")
-"""An ASCII word, a katakana word or any other single character, with the punctuation that must stay on its line."""
+_WORD: Final = re.compile(rf"[（「]?(?:(?:[!-~“”×−∞]|{UNIT_PATTERN})+|[ァ-ー]+|\S)[、。）」:]* ?")
+"""An ASCII or katakana word or any other character, with the unit and the punctuation that must stay on its line."""
 
 
 class DescribedFigure(Figure):

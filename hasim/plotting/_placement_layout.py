@@ -16,6 +16,7 @@ from matplotlib.axes import Axes
 
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
+from hasim.i18n.display import UNIT_PATTERN
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -136,7 +137,7 @@ def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capaci
 def wrap_text(text: str, width: float) -> list[str]:
     """Break small text into lines of at most `width`, after spaces and Japanese commas."""
     lines = [""]
-    for word in re.findall(r"[^ 、]+[ 、]?", text):
+    for word in re.findall(rf"(?:[^ 、]|{UNIT_PATTERN})+[ 、]?", text):
         if lines[-1] and measure_text(lines[-1] + word.strip(), SMALL_FONT_SCALE) > width:
             lines.append("")
         lines[-1] += word

@@ -3,6 +3,7 @@
 import type { AnyModel } from "@anywidget/types";
 import { createButton, createNotice } from "../dom";
 import { chooseLanguage, TEXTS } from "../texts";
+import { keepNumbersUnbroken } from "../unbroken";
 import { VIEWS } from "./index";
 
 /** The event on the document that follows an interruption of the connection to a kernel. */
@@ -88,6 +89,7 @@ export function mountView(model: AnyModel, el: HTMLElement): () => void {
     model.on("change", scheduleStart);
   }
 
+  keepNumbersUnbroken();
   document.addEventListener(RECONNECTED_EVENT, start);
   start();
   return () => {

@@ -5,9 +5,12 @@ Rich is imported lazily, because the widgets also use these formatters and the J
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
+
+from hasim.i18n.display import UNIT_PATTERN
 
 if TYPE_CHECKING:
     from rich.console import Console, ConsoleOptions
@@ -23,9 +26,12 @@ def wrap_text(text: str, indent: int = 0, width: int = WIDTH) -> list[str]:
     from rich.cells import cell_len
 
     lines, line, word = [], " " * indent, ""
-    for character, following in zip(text, [*text[1:], ""], strict=False):
+    spaces_before_units = {match.start() for match in re.finditer(UNIT_PATTERN, text)}
+    for index, character in enumerate(text):
         word += character
-        can_break = character == " " or cell_len(character) > 1 or cell_len(following) > 1
+        following = text[index + 1 : index + 2]
+        is_gap = character == " " or cell_len(character) > 1 or cell_len(following) > 1
+        can_break = is_gap and index not in spaces_before_units
         if following and (not can_break or following in "、。）」 " or character in "（「"):
             continue
         if cell_len(line + word.rstrip()) > width and line.strip():
