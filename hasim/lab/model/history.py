@@ -23,7 +23,7 @@ def describe_input(step: Step, before: World, lang: str) -> str:
             replies = (reply for reply in typed or () if isinstance(reply, str) and reply.isprintable() and reply)
             text = format_prompt(before, at) + " ⏎ ".join([line, *replies])
         case WriteAction(at, path, _):
-            text = format_prompt(before, at) + translate("panel.history.write", lang, path=path)
+            text = f"{format_prompt(before, at)}vi {path}"
         case WaitAction(seconds):
             text = describe_wait(seconds, lang)
         case SettleAction():
