@@ -409,11 +409,11 @@ def describe_lesson() -> Schema:
 
 
 def describe_demo() -> Schema:
-    """Return the schema of a demo. ``running``, ``expect``, ``prints``, and ``fails`` state what its text claims."""
-    running = _describe_mapping(_STRINGS)
-    script = _allow_list(_describe_input(STRING, running=running, prints=_PATTERN, fails=BOOLEAN))
-    results = {"running": running, "expect": _CONDITION}
-    scene = describe_table({"note": TEXT, "answer": TEXT, "hide": BOOLEAN, "inputs": script, **results}, "note")
+    """Return the schema of a demo. Keys such as ``running``, ``states``, and ``expect`` state what its text claims."""
+    script = _allow_list(_describe_input(STRING, prints=_PATTERN, fails=BOOLEAN))
+    results = {"running": _describe_mapping(_STRINGS), "states": _describe_mapping(STRING), "expect": _CONDITION}
+    texts = {"note": TEXT, "answer": TEXT}
+    scene = describe_table({**texts, "hide": BOOLEAN, "inputs": script, "settle": BOOLEAN, **results}, "note")
     keys = {"setup": SETUP, "inputs": script, "scenes": _describe_list(scene) | {"minItems": 1}}
     return describe_table(keys, "scenes")
 

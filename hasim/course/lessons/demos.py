@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from itertools import groupby
 from typing import Any
 
 from hasim.course.errors import ExerciseError, KeyPath, TableError
@@ -11,9 +12,10 @@ from hasim.course.exercise import ExerciseSetup
 from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.lessons.setup_errors import create_session, quote_input
 from hasim.course.solutions import parse_script
-from hasim.course.variants import omit_keys, resolve_tools
+from hasim.course.variants import resolve_tools
 from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session, SessionError
+from hasim.views.timeline_series import build_states
 
 Row = dict[str, Any]
 
@@ -35,29 +37,27 @@ def build_demo(table: Mapping[str, Any], lang: str, tools: str) -> tuple[Session
     """Return a demo's initial cluster and its script, in which a row with a ``note`` starts a scene."""
     table = resolve_tools(table, tools)
     session = ExerciseSetup.from_table(table["setup"]).create_session(lang)
-    rows = [row for part in (table, *table["scenes"]) for row in _list_rows(part, session.nodes)]
+    rows = _list_inputs(table, session.nodes)
+    for scene in table["scenes"]:
+        first, *others = _list_inputs(scene, session.nodes) or [{}]
+        rows += [first | {"note": scene["note"], "hide": scene.get("hide", False)}, *others]
     return session, resolve_inputs(session.world, rows, tools)
 
 
-def _list_rows(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
-    """Return the inputs of a scene. Its note goes to the first row, and its expected placement to the last."""
+def _list_inputs(scene: Mapping[str, Any], nodes: Sequence[str]) -> list[Row]:
+    """Return the inputs of a scene, after which the cluster settles unless the scene says otherwise."""
     rows = list(parse_script(scene.get("inputs", []), nodes))
-    if "note" in scene:
-        rows = rows or [{}]
-        rows[0] |= {key: scene[key] for key in ("note", "hide") if key in scene}
-        if "running" in scene:
-            rows[-1] |= {"running": scene["running"]}
+    if rows[-1:] == [{"settle": True}]:  # Whether it is there depends on how the inputs are written.
+        rows = rows[:-1]
+    if scene.get("settle", "inputs" in scene):
+        rows += [{"settle": True}]
     return rows
 
 
 def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
     """Play a demo with each tool, and raise TableError if an input is invalid or has an unexpected result."""
-    versions = []
-    for name in tools:
-        version = resolve_tools(table, name)
-        if version not in versions:
-            versions.append(version)
-    for version in versions:
+    versions = [resolve_tools(table, name) for name in tools]
+    for version, _ in groupby(versions):  # Most demos are the same with both tools.
         session = create_session(ExerciseSetup.from_table(version["setup"]), ("setup",))
         _verify_scene(version, session, ())  # The demo's own inputs precede its first scene.
         for index, scene in enumerate(version["scenes"]):
@@ -66,35 +66,40 @@ def verify_demo(table: Mapping[str, Any], tools: Sequence[str]) -> None:
 
 def _verify_scene(scene: Mapping[str, Any], session: Session, path: KeyPath) -> None:
     """Play the scene at `path` of a demo on a session, and raise TableError if it goes wrong."""
+    for row in _list_inputs(scene, session.nodes):
+        try:
+            _verify_input(row, session)
+        except (ExerciseError, SessionError) as error:
+            raise TableError((*path, "inputs"), str(error), quote_input(row)) from None
+
+    checks = ("running", _verify_placement), ("states", _verify_states), ("expect", _verify_condition)
     try:
-        for row in _list_rows(scene, session.nodes):
-            _verify_row(row, session)
-        if "expect" in scene:
-            _verify_condition(scene["expect"], session)
-    except TableError as error:
-        raise TableError((*path, *error.path), error.reason, error.quote) from None
+        for key, verify in checks:
+            if key in scene:
+                verify(scene[key], session)
     except (ExerciseError, SessionError) as error:
-        raise TableError(path or ("inputs",), str(error)) from None
+        raise TableError(path, str(error)) from None
+
+
+def _verify_placement(running: Mapping[str, Any], session: Session) -> None:
+    for resource, expected in running.items():
+        nodes = session.running().get(resource, [])
+        if nodes != expected:
+            raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
+
+
+def _verify_states(states: Mapping[str, Any], session: Session) -> None:
+    """Raise ExerciseError unless the timeline shows each node in its state, or online if it has none."""
+    timeline = session.replay.timeline()
+    drawn = {node: build_states(timeline, node).current for node in timeline.nodes}
+    if drawn != {**dict.fromkeys(drawn, "online"), **states}:
+        raise ExerciseError(f"`states` is not met: the nodes are {drawn}")
 
 
 def _verify_condition(condition: Mapping[str, Any], session: Session) -> None:
     finding = ConditionChecker(session, "en").evaluate(condition)
     if not finding.met:
         raise ExerciseError(f"`expect` is not met: {finding.text}")
-
-
-def _verify_row(row: Row, session: Session) -> None:
-    """Apply a row's input, if it has one, and raise an error unless the resources run where it expects."""
-    entry = omit_keys(row, "note", "hide", "running")
-    if entry:
-        try:
-            _verify_input(row, session)
-        except (ExerciseError, SessionError) as error:
-            raise TableError(("inputs",), str(error), quote_input(entry)) from None
-    for resource, expected in row.get("running", {}).items():
-        nodes = session.running().get(resource, [])
-        if nodes != expected:
-            raise ExerciseError(f"{resource} runs on {nodes}, not on {expected}")
 
 
 def _verify_input(row: Row, session: Session) -> None:

@@ -88,7 +88,7 @@ def parse_scenes(rows: ScriptRows, nodes: Sequence[str]) -> list[LectureScene]:
 def _parse_inputs(row: Mapping[str, Any], number: int, nodes: Sequence[str]) -> tuple[Mapping[str, Any], ...]:
     """Return the validated input of a row, or no input if the row has only a note."""
     data = {key: value for key, value in row.items() if key not in SCENE_KEYS}
-    if "note" in row and data.keys() <= {"running"}:  # "running" only states the expected placement.
+    if "note" in row and not data:
         return ()
     try:
         parse_input(data, nodes)

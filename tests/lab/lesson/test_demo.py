@@ -11,7 +11,7 @@ import pytest
 from hasim.course.authoring.schema import describe_demo, validate_table
 from hasim.course.errors import TableError
 from hasim.course.lessons import compiled as lessons
-from hasim.course.lessons.demos import verify_demo
+from hasim.course.lessons.demos import build_demo, verify_demo
 from hasim.course.lessons.notebooks import find_lesson
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, demo, demo_notes
@@ -19,6 +19,7 @@ from hasim.lab.lesson.demo import list_demos
 from hasim.lab.model.lecture import LectureScene
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.timeline_series import build_states
 from tests.lab.board_inspection import get_widget_states
 from tests.support import ROOT
 from tests.support.exercise_cases import is_met
@@ -118,6 +119,25 @@ def test_reference_lists_every_key_and_has_working_example() -> None:
     table["scenes"][0]["expect"] = {"fenced": "node1"}
     with pytest.raises(TableError, match=r"scenes\[0\]: `expect` is not met: .*node1"):
         verify_demo(table, ["crm"])
+    table["scenes"][0]["states"] = {}
+    with pytest.raises(TableError, match=r"scenes\[0\]: `states` is not met: .*'node1': 'off'"):
+        verify_demo(table, ["crm"])
+
+
+POWER_OFF = {"fault": "power-off", "node": "node1"}
+
+
+@pytest.mark.parametrize("inputs", [POWER_OFF, [POWER_OFF], [POWER_OFF, {"settle": True}], "reboot -f", ["reboot -f"]])
+@pytest.mark.parametrize(("options", "settle_count"), [({}, 1), ({"settle": False}, 0)])
+def test_scene_ends_settled_unless_it_says_otherwise(inputs: Any, options: dict[str, bool], settle_count: int) -> None:
+    scene = {"note": "node1 fails.", "inputs": inputs, **options}
+    _, (_, *ending) = build_demo({"setup": "tutorial", "scenes": [scene]}, "en", "crm")
+    assert ending == [{"settle": True}] * settle_count
+
+
+def test_written_file_is_shown_as_an_edit() -> None:
+    board = play_until_question("03-cluster-setup", 3)
+    assert "# vi /etc/corosync/corosync.conf" in board.view._log.value
 
 
 @pytest.mark.exhaustive(sample=4)
@@ -125,7 +145,6 @@ def test_reference_lists_every_key_and_has_working_example() -> None:
 @pytest.mark.parametrize("name", ALL)
 def test_lecture_matches_expected_placement_and_output(name: str) -> None:
     session, scenes = script(name)
-    checked = 0
     for scene, table in zip(scenes, TABLES[name]["scenes"], strict=True):
         output = ""
         for row in scene.inputs:
@@ -138,18 +157,15 @@ def test_lecture_matches_expected_placement_and_output(name: str) -> None:
                 # No note explains these states.
                 assert not client.is_served_by_workers, row
                 assert client.result != "error page", row
-            if "running" in row:
-                expected: dict[str, Any] = dict(row["running"])
-                assert {resource: session.running()[resource] for resource in expected} == expected, scene.get_note(
-                    "en"
-                )
-                checked += 1
+        assert table.get("running", {}).items() <= session.running().items(), scene.note
+        # A scene without `states` claims that all nodes are online.
+        drawn = {node: build_states(session.replay.timeline(), node).current for node in session.world.machines}
+        assert {node: state for node, state in drawn.items() if state != "online"} == table.get("states", {})
         assert "expect" not in table or is_met(session, **table["expect"]), scene.note
         commands = sum("run" in row for row in scene.inputs)
         visible = "".join(output.splitlines(keepends=True)[min(-1, commands - PROJECTOR_LOG_LINES) :])
         assert all(re.search(row.get("prints", ""), visible) for row in scene.inputs), output
-    session.settle()
-    assert checked or not session.running()
+    assert any("running" in table for table in TABLES[name]["scenes"]) or not session.running()
 
 
 @pytest.mark.slow
