@@ -111,7 +111,7 @@ def test_step_of_only_one_session_has_a_column_in_both() -> None:
     assert [gid for word, gid in labels if word == "standby"] == ["column:5"] * 2
 
 
-def test_actions_that_take_no_time_in_one_session_keep_their_columns() -> None:
+def test_actions_that_take_no_time_in_one_session_share_a_column_in_both() -> None:
     cluster = Cluster(["a", "b", "c"], fencing=True)
     cluster.add_resource("web")
     cluster.partition(["a"], ["b", "c"])
@@ -119,7 +119,9 @@ def test_actions_that_take_no_time_in_one_session_keep_their_columns() -> None:
     for node, is_on in (("a", True), ("b", False), ("b", True)):
         cluster.power(node, on=is_on)
     (ax,) = cluster.what_if(node_count=2).plot().axes
-    assert len(locate_actions(ax)) == 2 * 5
+    assert len(locate_actions(ax)) == 2 * 2
+    words = " ".join(text.get_text() for text in ax.texts if text.get_gid() == "column:2")
+    assert words.count("heal, power on a, power off b, power on b") == 2
 
 
 def test_outage_that_has_not_ended_is_open_and_has_its_length_so_far() -> None:

@@ -200,7 +200,7 @@ def test_comparison_has_same_blocks_and_columns_despite_overridden_action(cluste
 def test_service_that_nothing_happened_to_is_omitted_before_a_node_that_took_over(cluster: Cluster) -> None:
     cluster.kill("web")
     cluster.kill("web")
-    ax = plot_board(cluster, 100, selected="db")
+    ax = plot_board(cluster, 115, selected="db")
     assert read_labels(ax, "omitted") != []
     assert read_lanes(ax, "count") == {"web@a": "2"}
     assert list(read_lanes(ax, "role")) == [f"web@{cluster.running()['web'][0]}"]

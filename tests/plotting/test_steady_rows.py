@@ -261,7 +261,7 @@ def test_key_has_no_fail_count_below_the_threshold_if_there_is_none() -> None:
     cluster = Cluster(2, migration_threshold=1)
     cluster.add_resource("web")
     cluster.kill("web")
-    assert read_labels(cluster.plot.failcounts(), "key") == ["down", "running", "at threshold"]
+    assert read_labels(cluster.plot.failcounts(), "key") == ["down", "running", "at threshold", "threshold"]
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

@@ -223,8 +223,9 @@ def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iter
 
         # The changes during an early step may all be due to the steps before it.
         has_taken_effect = has_changes and not step.is_early
-        is_pending = shares_column or not (has_taken_effect or is_wait or step.is_skipped)
-        if is_action and not step.is_skipped:
+        is_cause = not (is_wait or step.is_skipped)
+        is_pending = shares_column or (is_cause and not has_taken_effect)
+        if is_cause and is_action:
             action_time = step.time
 
 
