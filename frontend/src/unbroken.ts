@@ -2,7 +2,7 @@
 // "-" of "-INFINITY", which reverses its meaning. Joining characters would be copied with the text, so elements are used.
 
 const SIGNED = String.raw`(?<![\w-])(?:--?|[+−])[\w∞]{1,25}`;
-const UNIT = String.raw`(?:ms|s|min|h|d|seconds?|minutes?|hours?|days?)\b|[秒分日回台票]|時間`;
+const UNIT = String.raw`(?:ms|s|min|h|d|seconds?|minutes?|hours?|days?)\b|[秒分日件回台票]|時間`;
 const UNBROKEN = new RegExp(String.raw`(${SIGNED}|(?<![\w.])\d[\d.,]* (?:${UNIT}))`);
 const SCOPE = ".hasim-controls, .hasim-cluster-view, .hasim-card, .hasim-notebook .jp-RenderedHTMLCommon";
 /** Text that is done, is left to inline_code.ts, is not prose, or belongs to an editor. */

@@ -9,7 +9,7 @@ from hasim.i18n import translate
 UNIT_SECONDS: Final = {"seconds": 1, "minutes": 60, "hours": 3600, "days": 86_400}
 _MIN_COUNTS: Final = {"days": 2, "hours": 2, "minutes": 5}
 """The least value in each unit. A recovery stays in seconds, like the intervals and timeouts that it consists of."""
-UNIT_PATTERN: Final = r"(?<=\d) (?:[秒分日]|時間|(?:s|min|h|d|seconds?|minutes?|hours?|days?)(?![a-z]))"
+UNIT_PATTERN: Final = r"(?<=\d) (?:[秒分日件]|時間|(?:s|min|h|d|seconds?|minutes?|hours?|days?)(?![a-z]))"
 """A regular expression for a space and a unit after a number, with which they must stay on one line."""
 
 
