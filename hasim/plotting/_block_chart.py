@@ -18,7 +18,7 @@ from matplotlib.axes import Axes
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
-from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, wrap_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, truncate_text, wrap_text
 from hasim.plotting._block_selection import ONE_LINE_EM, RowHeights, is_needed, select_blocks
 from hasim.plotting._lanes import LaneChart, LaneRow, format_current_count
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Scene, Shapes
@@ -49,6 +49,7 @@ _FULL_OUTAGE_COLUMNS, _FULL_OUTAGE_SECONDS = 0.48, 5
 _BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
 """The least width of an outage, and its limit in a narrow column."""
 _MAX_LABEL_LINES: Final = 5
+_MAX_SHARED_COLUMN_EM, _MAX_ENTRY_ROWS = 20, 2.5
 _KEY_ORDER: Final = ("verb", "key")
 _Bars: TypeAlias = tuple[ServiceBlock, list[Outage]]
 """A block and its outages in the unit of the x axis."""
@@ -153,7 +154,7 @@ def measure_words(labels: Sequence[StepLabel]) -> float:
     parts = [part for label in labels for text in label.details for part in _split_at_hyphens(text)]
     details = [min(measure_label(part), _MAX_WORD_EM) for part in parts]
     # The label of several actions must wrap into the lines under a column, of which few are full.
-    wrapped = [measure_label(label.verb) / (_MAX_LABEL_LINES - 2) for label in labels]
+    wrapped = [min(measure_label(label.verb) / (_MAX_LABEL_LINES - 2), _MAX_SHARED_COLUMN_EM) for label in labels]
     return max([_DURATION_EM + _MIN_OUTAGE_EM, *details, *wrapped, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
 
 
@@ -299,7 +300,8 @@ class BlockChart(LaneChart):
             if lines[0] in (label.symbol, OTHER_SYMBOL) or hidden:
                 lengths.setdefault(f"{label.symbol or OTHER_SYMBOL} {label.verb}", []).extend(hidden)
         texts = [f"{verb} {join_with_commas(details, self.lang)}".strip() for verb, details in lengths.items()]
-        # The words of a shared column can take several rows.
+        # The words of a shared column can take several rows, but must leave room for the chart.
+        texts = [truncate_text(text, _MAX_ENTRY_ROWS * self.key_width, SMALL_FONT_SCALE) for text in texts]
         rows = [row for text in texts for row in wrap_text(text, self.key_width, SMALL_FONT_SCALE)]
         return [KeyEntry(row, color=self.palette.text, gid="verb") for row in rows]
 

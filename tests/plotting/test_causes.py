@@ -104,6 +104,18 @@ def test_command_shares_a_column_if_its_effect_begins_during_the_next() -> None:
     assert read_ticks(session.plot.failcounts()) == ["apt-get install on node1, apt-get install on node2"]
 
 
+@pytest.mark.parametrize(("count", "is_complete"), [(2, True), (30, False)])
+def test_resources_share_a_column_until_they_have_started(count: int, is_complete: bool) -> None:
+    session = Session("two-servers", configure="property stonith-enabled=false")
+    for number in range(count):
+        session.run("node1", f"crm configure primitive slow{number} ocf:pacemaker:Dummy params op_sleep=5")
+    session.settle()
+    ax = session.plot.failcounts(resource="slow0")
+    assert (read_ticks(ax) == ["create slow0, create slow1"]) == is_complete
+    assert len(read_labels(ax, "verb")) <= 3
+    assert find_defects(ax.figure) == []
+
+
 def test_full_key_keeps_the_fail_counts_and_the_threshold() -> None:
     cluster = Cluster(3, migration_threshold=2)
     cluster.add_resource("web")

@@ -209,7 +209,7 @@ def join_steps(
 
 def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iterator[TimelineStep]:
     """Yield the steps with `is_quiet` and `shares_column` set."""
-    actions = get_verb_specs().keys() - {"edit"}
+    actions = {*get_verb_specs()} - {"edit"}
     earlier_counts = [bisect_left(changes, time) for time in (*list_boundaries(steps), inf)]
     is_pending = False  # Whether an effect of the previous column may be yet to begin.
     action_time = -inf
@@ -221,8 +221,9 @@ def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iter
         shares_column = not is_wait and (is_simultaneous or (is_pending and step.is_early))
         yield step._replace(is_quiet=not (is_action or has_changes), shares_column=shares_column)
 
-        # The changes during an early step may all be due to the steps before it.
-        has_taken_effect = has_changes and not step.is_early
+        # The changes during an early step may all be due to the steps before it. A new resource counts as a change,
+        # but is drawn only once it has started.
+        has_taken_effect = has_changes and not step.is_early and step.verb != "create"
         is_cause = not (is_wait or step.is_skipped)
         is_pending = shares_column or (is_cause and not has_taken_effect)
         if is_cause and is_action:
