@@ -5,9 +5,9 @@ const SIGNED = String.raw`(?<![\w-])(?:--?|[+−])[\w∞]{1,25}`;
 const UNIT = String.raw`(?:ms|s|min|h|d|seconds?|minutes?|hours?|days?)\b|[秒分日件回台票]|時間`;
 const UNBROKEN = new RegExp(String.raw`(${SIGNED}|(?<![\w.])\d[\d.,]* (?:${UNIT}))`);
 const SCOPE = ".hasim-controls, .hasim-cluster-view, .hasim-card, .hasim-notebook .jp-RenderedHTMLCommon";
-/** Text that is done, is left to inline_code.ts, is not prose, or belongs to an editor. */
+/** Text that is done, is left to inline_code.ts, is not prose, belongs to an editor, or is only read aloud. */
 const IGNORED =
-  "hasim-text, .jp-RenderedHTMLCommon code, svg, style, script, textarea, select, .cm-editor, .hasim-terminal";
+  "hasim-text, .jp-RenderedHTMLCommon code, svg, style, script, textarea, select, .cm-editor, .hasim-terminal, .hasim-announcement";
 
 let observer: MutationObserver | undefined;
 
