@@ -79,6 +79,8 @@ def add_fence_device(cib: Cib, world: World) -> Cib:
     parameters = build_switch_parameters(world)
     children = (
         configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters),
+        # A tie goes to the node with the fewest resources. Placed last, the device cannot push another one away.
+        configuration.build_set("meta_attributes", f"{id}-meta_attributes", {"priority": "-1"}),
         Element("operations", {}, (configuration.build_monitor(id, 60),)),
     )
     device = Element("primitive", {"id": id, "class": "stonith", "type": SWITCH_AGENT}, children)
