@@ -1609,13 +1609,14 @@ class Session(Replay):
             The settings of `configure`, and ``node_count`` (1 to 16), with one value each. Added nodes join the largest
             side of a partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs
             before the first action or, if it fails there, as soon as it succeeds, such as after the creation of its
-            resource. It runs on one node or, if it only edits that node's files, on every node.
+            resource. It runs on one node or, if it only edits that node's files, on every node. If a later command
+            undoes its change to the CIB or to a file in ``/etc``, it runs again.
 
         Returns
         -------
         hasim.comparison.Comparison
             Both sessions, with ``plot()`` and ``summary()``. Its ``notes`` name the actions that were no longer
-            possible and the commands that would have overridden a setting.
+            possible and the commands that would have overridden a change.
 
         Raises
         ------

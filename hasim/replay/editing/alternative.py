@@ -56,7 +56,7 @@ from hasim.simulator.stack.status.viewpoint import find_viewpoint
 NODE_COUNT: Final = SettingSpec("node_count", "property", "nodelist", "nodes", 1, MAX_NODES, typical=(2, 3, 4, 5))
 """The setting that only an alternative has, because a session cannot gain machines."""
 COMMAND: Final = "command"
-"""The name of the change whose value is a shell line, which runs as early as it succeeds."""
+"""The name of the change whose value is a shell line, which runs as early as it succeeds, and again if it is undone."""
 _CLUSTER_COMMAND: Final = re.compile(r"\s*(crm|pcs) (configure|resource|constraint|property|stonith|node \w+ \w)")
 """The commands that mean the same on every node."""
 
@@ -214,7 +214,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._in_force_for: dict[SettingChange, set[str]] = {
             change: set() for change in self.changes if change.name in get_settings()
         }
-        self._pending_commands = [change.value for change in self.changes if change.name == COMMAND]
+        self._command = next((change for change in self.changes if change.name == COMMAND), None)
+        self._has_run_command = False
         self._command_failure = ""
         # Whether the reaction to the changes has shifted the actions against the monitors.
         self._is_shifted = False
@@ -272,12 +273,12 @@ class AlternativeBuilder(Generic[ReplayT]):
             before = history[index - 1].world if index else self.original.replay.initial_world
             steps = history[index : positions.stop]
             action = describe_action(before, history, positions, self._sampler)
+            start = len(self.alternative.history)
             self._repeat(before, steps, action)
             self._repeated_steps += steps
             if index >= self._initial_count:
                 self._enforce_settings(steps)
-                if _list_command_lines(steps):  # They may have created what a pending command needs.
-                    self._run_pending_commands(is_initial=False)
+                self._enforce_command(steps, start)
             elif len(self._repeated_steps) >= self._initial_count:  # These were the last steps of the initial cluster.
                 self._finish_start()
             yield len(self._repeated_steps), len(history)
@@ -285,7 +286,7 @@ class AlternativeBuilder(Generic[ReplayT]):
 
     def _check_all_applied(self) -> None:
         """Raise SessionError if a change has never come into force."""
-        if self._pending_commands:
+        if self._command and not self._has_run_command:
             raise VerbError(self._command_failure)
         for change, in_force_for in self._in_force_for.items():
             if not in_force_for:
@@ -333,7 +334,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         session = self.alternative
         start = len(session.history)
         self._enforce_settings(steps=())
-        self._run_pending_commands(is_initial=True)
+        self._run_pending_command(is_initial=True)
         if len(session.history) == start:  # Nothing had to be changed.
             return
         seconds = _measure_reaction(session.world)
@@ -342,44 +343,36 @@ class AlternativeBuilder(Generic[ReplayT]):
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
             self._is_shifted = True  # Later actions now fall at another point of the monitor interval.
 
-    def _run_pending_commands(self, *, is_initial: bool) -> None:
-        """Run the commands that have not succeeded yet. One that fails leaves no trace, and stays pending."""
+    def _run_pending_command(self, *, is_initial: bool) -> None:
+        """Run the command if it has not succeeded yet. If it fails, it leaves no trace, and stays pending."""
+        if not self._command or self._has_run_command:
+            return
         session = self.alternative
-        while self._pending_commands:
-            start = len(session.history)
-            try:
-                self._run_command(self._pending_commands[0], is_initial=is_initial)
-            except VerbError as error:
-                session.replay.seek(start)
-                self._command_failure = str(error)
-                return
-            self.commands.append(self._pending_commands.pop(0))
-            # The command may have created a resource or overwritten a setting.
-            self._enforce_settings(() if is_initial else session.history[start:])
+        start = len(session.history)
+        try:
+            _run_command(session, self._command.value, is_initial=is_initial)
+        except VerbError as error:
+            session.replay.seek(start)
+            self._command_failure = str(error)
+            return
+        self._has_run_command = True
+        self.commands.append(self._command.value)
+        # The command may have created a resource or overwritten a setting.
+        self._enforce_settings(() if is_initial else session.history[start:])
 
-    def _create_editor(self, *, is_initial: bool) -> ConfigEditor:
-        """Return an editor whose commands take no simulated time, and are undone with the previous input."""
-        metadata = {INSTANT_KEY: True, JOINED_KEY: True}
-        if is_initial:
-            metadata[INITIAL_KEY] = True
-        return ConfigEditor(self.alternative, metadata)
+    def _enforce_command(self, steps: Sequence[Step], start: int) -> None:
+        """Run the command if an action may have created what it needs, or has undone it.
 
-    def _run_command(self, line: str, *, is_initial: bool) -> None:
-        """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
-        session = self.alternative
-        before = session.world
-        editor = self._create_editor(is_initial=is_initial)
-        viewpoint = find_viewpoint(before)
-        node = viewpoint.node if viewpoint else session.nodes[0]
-        editor.run(node, line)
-        machines = session.world.machines
-        edited_nodes = _list_edited_nodes(before, session.world)
-        cib = session.cib(node)
-        has_changed_cib = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
-        if edited_nodes == [node] and not has_changed_cib:
-            for other in session.nodes:
-                if other != node and machines[other].on:
-                    editor.run(other, line)
+        `steps` are those of the action in the original, and `start` is the alternative's number of inputs before it.
+        """
+        action = steps[0].input.action
+        text = f"edit {action.path}" if isinstance(action, WriteAction) else "; ".join(_list_command_lines(steps))
+        if not self._command or not text:
+            return
+        if self._has_run_command and _is_undone(self.alternative, self._command.value, start):
+            self.overrides.setdefault(self._command, text)
+            self._has_run_command = False
+        self._run_pending_command(is_initial=False)
 
     def _enforce_settings(self, steps: Sequence[Step]) -> None:
         """Run the commands that give the changed settings their new values, wherever they have other ones.
@@ -395,7 +388,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             return  # Nothing was configured since the last successful call.
 
         history_length = len(session.history)
-        editor = self._create_editor(is_initial=not steps)
+        editor = _create_editor(session, is_initial=not steps)
         # Fencing comes first, because the quorum policy "suicide" depends on it.
         changes = sorted(self._in_force_for, key=lambda each: each.name != "fencing")
         try:
@@ -737,6 +730,62 @@ class AlternativeBuilder(Generic[ReplayT]):
             if link_number:
                 fault["link"] = link_number
             session.apply(fault)
+
+
+def _create_editor(session: Replay, *, is_initial: bool) -> ConfigEditor:
+    """Return an editor whose commands take no simulated time, and are undone with the previous input."""
+    metadata = {INSTANT_KEY: True, JOINED_KEY: True}
+    if is_initial:
+        metadata[INITIAL_KEY] = True
+    return ConfigEditor(session, metadata)
+
+
+def _run_command(session: Replay, line: str, *, is_initial: bool = False) -> None:
+    """Run a line on one node. If it edits only that node's files, such as corosync.conf, run it on every node."""
+    before = session.world
+    editor = _create_editor(session, is_initial=is_initial)
+    viewpoint = find_viewpoint(before)
+    node = viewpoint.node if viewpoint else session.nodes[0]
+    editor.run(node, line)
+    machines = session.world.machines
+    edited_nodes = _list_edited_nodes(before, session.world)
+    cib = session.cib(node)
+    has_changed_cib = viewpoint and cib and cib.configuration != viewpoint.cib.configuration
+    if edited_nodes == [node] and not has_changed_cib:
+        for other in session.nodes:
+            if other != node and machines[other].on:
+                editor.run(other, line)
+
+
+def _is_undone(session: Replay, line: str, start: int) -> bool:
+    """Return whether the inputs from `start` on have undone a command: only after them does it change anything."""
+    earlier = session.fork()
+    earlier.replay.seek(start)
+    if _read_configuration(earlier) == _read_configuration(session):
+        return False
+    # A command that has an effect every time, such as one that appends to a file, must not run twice.
+    return _has_effect(session, line) and not _has_effect(earlier, line)
+
+
+def _has_effect(session: Replay, line: str) -> bool:
+    """Return whether a command would succeed and change the configuration."""
+    trial = session.fork()
+    try:
+        _run_command(trial, line)
+    except VerbError:
+        return False
+    return _read_configuration(trial) != _read_configuration(session)
+
+
+def _read_configuration(session: Replay) -> tuple[object, ...]:
+    """Return the configuration in the CIB, and the content of every node's files in /etc."""
+    contents = {}
+    for node, machine in session.world.machines.items():
+        for path, entry in machine.files.entries.items():
+            if path.startswith("/etc/"):
+                contents[node, path] = entry.content
+    cib = session.cib()
+    return cib and cib.configuration, contents
 
 
 def _serialize_skipped(action: HistoryAction, inputs: list[dict[str, Any]]) -> dict[str, Any]:
