@@ -51,12 +51,15 @@ class Comparison(Generic[ReplayT]):
     outcomes : tuple of str
         One line for the original and one for the alternative, with the same fields in the same order.
     explanation : str
-        The first two or three facts that differ, each with its value in both sessions, and a reason that holds in only
-        one of them. The facts are, in this order: how the service ends, its time on too many nodes, its takeovers
-        without fencing, the fencings, the actions that were not possible, its time down, and its final nodes. The text
-        has at most 50 English words, and names every service that ends down or on too many nodes. It starts with
-        "No difference" only if the same nodes are fenced, and every resource ends on the same nodes after the same
-        downtime and time on too many nodes, to within half a second.
+        The services that end down or on too many nodes in both sessions; up to three facts that differ, each with its
+        value in both; and a reason. The facts are, in this order: how the service ends, its time on too many nodes,
+        its takeovers without fencing, the fencings, the actions that were not possible, its time down, and its final
+        nodes. The text has at most 50 English words, and names every service that ends down or on too many nodes. It
+        says "No difference" only if no failure was skipped, the same nodes are fenced, and every resource ends on the
+        same nodes after the same downtime and time on too many nodes, to within half a second.
+    skips_failures : bool
+        Whether something failed before your first action, as in a lesson's prepared incident. Such failures are not
+        repeated, so the timelines and figures of both sessions begin after them, and the explanation says so.
     needs_quorum : bool
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then gives that as its reason.
@@ -88,6 +91,7 @@ class Comparison(Generic[ReplayT]):
         self.changes = tuple(builder.changes)
         self.commands = tuple(dict.fromkeys(builder.commands))
         self.original, self.alternative = runs = observe_runs(builder)
+        self.skips_failures = builder.skips_failures
         is_continued = has_added_downtime(builder.original, self.original)
         self._added_seconds = self.original.time - builder.original.time if is_continued else 0
         writer = comparison.ComparisonWriter(builder, runs, lang, is_on_board=is_on_board)
@@ -108,6 +112,8 @@ class Comparison(Generic[ReplayT]):
         """
         lang = self.lang
         original_key = "what_if.title.continued" if self._added_seconds else "what_if.title.original"
+        if self.skips_failures:
+            original_key += ".later"
         changes = translate("list.separator", lang).join(comparison.format_change(each, lang) for each in self.changes)
         return (
             translate(original_key, lang, outcome=self.outcomes[0], time=format_duration(self._added_seconds, lang)),

@@ -1596,6 +1596,7 @@ class Session(Replay):
         were typed. A kill hits the resource wherever it then runs. Waits keep their length. Where this session
         waited for recovery, so does the alternative, and the next action follows after the same pause. An action that
         is no longer possible takes as long as it and the cluster's reaction did. This session is not changed.
+        Failures from before your first action, such as those that a lesson has prepared, are not repeated or compared.
 
         Both runs are observed for the same time after the last action, until both have come to rest. If both are down,
         that includes a failure timeout of up to ten minutes that ends the outage in one. If only one is then still
@@ -1610,7 +1611,7 @@ class Session(Replay):
             side of a partition, or the last of equal sides. For anything else, ``command`` is a shell line that runs
             before the first action or, if it fails there, as soon as it succeeds, such as after the creation of its
             resource. It runs on one node or, if it only edits that node's files, on every node. If a later command
-            undoes its change to the CIB or to a file in ``/etc``, it runs again.
+            undoes its change to the configuration or to a file, it runs again.
 
         Returns
         -------

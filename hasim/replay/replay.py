@@ -578,7 +578,7 @@ class Replay:
     def _take_over(self, other: ReplayState) -> ReplayState:
         """Continue from a copy of another state, keeping this session's options, and return the previous state."""
         previous = self._state
-        self._state = replace(other.copy(), options=previous.options)
+        self._state = replace(other.copy(), options=previous.options, hides_setup=False)
         self._restrict_mode(other.options.allowed_mode)
         # If both have the same initial world, keep this header, whose metadata (such as answers) is newer.
         if has_same_start(previous.header, other.header):
@@ -965,4 +965,6 @@ class ReplayAccessor:
         if count and not self.setup_steps:
             # The timeline starts after the inputs that built the initial configuration.
             return builder.build(steps[count - 1].world, setup=(), history=steps, first=count, actions=actions)
+        if session._state.hides_setup:
+            return builder.build(self.initial_world, setup=(), history=steps, first=0, actions=actions)
         return builder.build(self.scenario_world, setup=self.setup_steps, history=steps, first=0, actions=actions)

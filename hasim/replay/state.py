@@ -52,6 +52,8 @@ class ReplayState:
     undone: list[Step] = field(default_factory=list)
     mismatch: ReplayMismatch | None = None
     timeline: TimelineBuilder | None = None
+    hides_setup: bool = False
+    """Whether the timeline leaves out the `setup_steps`, as those of a comparison do."""
     before_adoption: tuple[ReplayState, tuple[Step, ...]] | None = None
     """The state that `adopt` last replaced, and the history that replaced it."""
     undone_adoption: tuple[ReplayState, World] | None = None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence
+from itertools import product
 from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
@@ -36,8 +37,9 @@ from hasim.views.differences import (
 from hasim.views.labels import join_with_commas
 from hasim.views.timeline_series import choose_resource, list_with_clients
 
-_MAX_WORDS_BY_FACT_COUNT: Final = {3: 32, 2: MAX_SUMMARY_WORDS, 1: MAX_SUMMARY_WORDS}
-"""How long the facts and the endings may be. A third fact must leave room for the reason."""
+_MAX_FACTS: Final = 3
+_MAX_FACTS_WORDS: Final = 32
+"""How long a text with that many facts may be without its reason, which would otherwise have to be shortened."""
 _COUNTED_FACTS: Final = ("unfenced_takeovers", "fencings", "skipped")
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
@@ -143,8 +145,8 @@ class _Finding(NamedTuple):
 class ComparisonWriter:
     """Describes the results of a finished `AlternativeBuilder` in sentences.
 
-    Every explanation has one form: the first facts that differ, each with its value in both runs; the other services
-    that do not end up running; and a reason that holds in only one run.
+    Every explanation has one form: the outages in which both runs end; the first facts that differ, each with its
+    value in both runs; the other services that do not end up running; and a reason.
 
     Attributes
     ----------
@@ -164,6 +166,7 @@ class ComparisonWriter:
         self._runs = runs
         self._lang = lang
         self._is_on_board = is_on_board
+        self._risk = self._translate("fact.risk")
         self._timelines = [run.replay.timeline() for run in runs]
         self._original_timeline, self._alternative_timeline = self._timelines
         self._outcomes = summarize_services(*runs)
@@ -268,79 +271,99 @@ class ComparisonWriter:
         branches = branches or find_divergence(self._runs, builder.actions, self._members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
-        lead = self.describe_facts(is_chance=not branches and self._is_chance())
+        leads = self.describe_facts(is_chance=not branches and self._is_chance())
 
-        def fits(sentences: Sequence[str]) -> bool:
-            return count_words(join_sentences([lead, *sentences], self._lang), self._lang) <= MAX_SUMMARY_WORDS
+        def fits(*sentences: str) -> bool:
+            return count_words(join_sentences(sentences, self._lang), self._lang) <= MAX_SUMMARY_WORDS
 
         def rank(finding: _Finding) -> tuple[bool, bool, bool]:
             # A shortened reason can lose the very clause that holds in only one run.
             full = finding.reason.full
-            is_whole = any(fits([text]) for text in self._list_wordings(finding._replace(reason=reasons.Reason(full))))
+            wordings = self._list_wordings(finding._replace(reason=reasons.Reason(full)))
             is_about_change = self._is_about_change(finding.reason)
-            return is_about_change, bool(full), is_about_change and is_whole
+            return is_about_change, bool(full), is_about_change and any(fits(leads[-1], text) for text in wordings)
 
+        events = []
         if quorum_advice:
-            versions = [list(quorum_advice), [quorum_advice[0]]]
+            wordings = [join_sentences(quorum_advice, self._lang), quorum_advice[0]]
         elif findings:
-            versions = [[text] for text in self._list_wordings(max(findings, key=rank))]
+            wordings = self._list_wordings(max(findings, key=rank))
             for finding in filter(lambda each: each.is_decision, findings):  # If no reason fits, the event may.
-                versions += [[self._tell(finding, "")], [self._tell(finding._replace(step=None), "")]]
+                events += [self._tell(finding, ""), self._tell(finding._replace(step=None), "")]
         else:
-            versions = [[self._explain_same_decisions()]]
-        return join_sentences([lead, *next(filter(fits, versions), [])], self._lang)
+            wordings = [self._explain_same_decisions()]
+        # Facts give way to the reason, because the headings have the figures too.
+        versions = [*product(leads, wordings), *product(leads, events)]
+        if self._facts and "ending" not in self._facts:
+            opening, _, closing = self._describe_endings()
+            versions += product([self._join(opening + closing)], wordings)
+        return join_sentences(next((each for each in versions if fits(*each)), leads[-1:]), self._lang)
 
     # The facts
 
-    def describe_facts(self, *, is_chance: bool = False) -> str:
-        """Give the first facts that differ, and name every other service that does not end up running."""
-        services_by_endings = self._group_by_endings()
-        # Services that end as this one does share its first clause.
-        alike = services_by_endings.pop((self.before.ending, self.after.ending), []) if "ending" in self._facts else []
-        endings = [self._describe_endings(names, *pair) for pair, names in services_by_endings.items()]
+    def describe_facts(self, *, is_chance: bool = False) -> list[str]:
+        """Return the ways to give the facts that differ and the services that do not end up running, longest first."""
+        opening, alike, closing = self._describe_endings()
         if not self._facts:
-            return join_sentences([self._describe_sameness(), *endings], self._lang)
-        for count, max_words in _MAX_WORDS_BY_FACT_COUNT.items():
-            clauses = self._contrast_facts(self._facts[:count], alike)
-            key = "differs.chance" if is_chance and self._facts == ["down"] else f"differs.{len(clauses)}"
+            return [self._join([*opening, self._describe_sameness(), *closing])]
+        clauses = self._contrast_facts(alike)
+        texts = []
+        for count in range(len(clauses), 0, -1):
+            key = "differs.chance" if is_chance and self._facts == ["down"] else f"differs.{count}"
             fields = dict(zip(("first", "second", "third"), clauses, strict=False))
-            text = join_sentences([self._translate(key, **fields), *endings], self._lang)
-            if count_words(text, self._lang) <= max_words:
-                break
-        return text
+            text = self._join([*opening, self._translate(key, **fields), *closing])
+            if count < _MAX_FACTS or count_words(text, self._lang) <= _MAX_FACTS_WORDS:
+                texts.append(text)
+        return texts
 
-    def _contrast_facts(self, facts: Sequence[Fact], alike: Sequence[str]) -> list[str]:
-        """Return a clause for each fact with both of its values. The first risk to data is called one.
+    def _describe_endings(self) -> tuple[list[str], list[str], list[str]]:
+        """Return the sentences before the facts, the services that share the first fact, and the later sentences."""
+        services_by_endings = self._group_by_endings()
+        alike = services_by_endings.pop((self.before.ending, self.after.ending), []) if "ending" in self._facts else []
+        opening = [self._translate("not_repeated")] if self._builder.skips_failures else []
+        closing: list[str] = []
+        for (old, new), names in services_by_endings.items():
+            # An outage in which both runs end comes first, or its two lengths would read as a gain or a loss.
+            key, sentences = ("end.same", opening) if old == new else ("end.other", closing)
+            before, after = (self._translate(f"ending.{ending}", risk=self._risk) for ending in (old, new))
+            resources = format_list(names, self._lang)
+            sentences.append(self._translate(key, count=len(names), resources=resources, before=before, after=after))
+        return opening, alike, closing
+
+    def _join(self, sentences: Sequence[str]) -> str:
+        """Join sentences, and keep only their first mention of the risk to data."""
+        head, risk, tail = join_sentences(sentences, self._lang).partition(self._risk)
+        return head + risk + tail.replace(self._risk, "")
+
+    def _contrast_facts(self, alike: Sequence[str]) -> list[str]:
+        """Return a clause for each of the first facts with both of its values.
 
         `alike` names all services that have the same two endings.
         """
-        risks = ["duplicated", "unfenced_takeovers"]
-        if "duplicated" in (self.before.ending, self.after.ending):
-            risks.append("ending")
-        first_risk = next((fact for fact in facts if fact in risks), None)
         is_promotable = self.primitive in self._original_timeline.configuration.promotable
         clauses = []
         subject_key = "fact.subject"
-        for fact in facts:
+        for fact in self._facts[:_MAX_FACTS]:
             key = "duplicated.promoted" if fact == "duplicated" and is_promotable else fact
-            risk = self._translate("fact.risk") if fact == first_risk else ""
-            before = self._format_fact(fact, self.before, self.after, risk)
-            after = self._format_fact(fact, self.after, self.before, risk)
+            before = self._format_fact(fact, self.before, self.after)
+            after = self._format_fact(fact, self.after, self.before)
             names = alike if fact == "ending" and alike else [self._name_service(self.resource)]
             subject = self._translate(subject_key, resource=format_list(names, self._lang))
             count = after if fact in _COUNTED_FACTS else len(names)
-            fields = {"subject": subject, "risk": risk, "before": before, "after": after, "count": count}
-            clauses.append(self._translate(f"fact.{key}", **fields))
+            fields = {"subject": subject, "before": before, "after": after, "count": count}
+            # If the change brings the value to 0, only the original has the risk.
+            risk = self._risk if getattr(self.after, fact) else ""
+            clauses.append(self._translate(f"fact.{key}", risk=risk, old_risk=self._risk, **fields))
             # A pronoun is clear only after a clause about this service alone.
             subject_key = "fact.subject" if fact in _COUNTED_FACTS or len(names) > 1 else "fact.subject.again"
         return clauses
 
-    def _format_fact(self, fact: Fact, outcome: ServiceOutcome, other: ServiceOutcome, risk: str) -> str:
+    def _format_fact(self, fact: Fact, outcome: ServiceOutcome, other: ServiceOutcome) -> str:
         """Return the value of a fact in one run, precisely enough to tell it from that in the `other`."""
         value = getattr(outcome, fact)
         match fact:
             case "ending":
-                return self._translate(f"ending.{value}", risk=risk)
+                return self._translate(f"ending.{value}", risk=self._risk)
             case "duplicated" | "down":
                 time = format_duration(value, self._lang)
                 if time == format_duration(getattr(other, fact), self._lang):
@@ -360,16 +383,10 @@ class ComparisonWriter:
                 names_by_endings[before.ending, after.ending].append(self._name_service(name))
         return names_by_endings
 
-    def _describe_endings(self, names: Sequence[str], old_ending: str, new_ending: str) -> str:
-        """Say how some services end in both runs."""
-        risk = "" if "duplicated" in self._facts else self._translate("fact.risk")  # Once is enough.
-        before, after = (self._translate(f"ending.{ending}", risk=risk) for ending in (old_ending, new_ending))
-        key = "end.same" if before == after else "end.other"
-        resources = format_list(names, self._lang)
-        return self._translate(key, count=len(names), resources=resources, before=before, after=after)
-
     def _describe_sameness(self) -> str:
         """Say that the results are the same. The wording is narrower if anything that is no service differs."""
+        if self._builder.skips_failures:  # "No difference" would be taken to include those failures.
+            return self._translate("same.since")
         if self.before.fenced != self.after.fenced or any(map(self._has_other_result, self._list_primitives())):
             return self._translate("same.services")
         return self._translate("same.by_chance" if self._is_chance() else "same")
@@ -467,17 +484,28 @@ class ComparisonWriter:
     def _explain_same_decisions(self) -> str:
         """Say why the changes have altered no decision, or else what keeps the resource down."""
         builder = self._builder
-        lang = self._lang
+        if builder.skips_failures:  # A reason would seem to cover the failures that were not repeated.
+            return ""
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
             return self._translate("no_actions")
-        start = builder.actions[0].positions[1] if builder.actions else None
+        before, after = self._explain_run(0), self._explain_run(1)
+        if after and after != before:  # It is true of only one run.
+            return self._translate("why.changed", text=self._continue_sentence(after))
+        if after or not self.resource:
+            return after
+        return self._translate("why.same_decisions", resource=self._name_service(self.resource))
+
+    def _explain_run(self, side: int) -> str:
+        """Say why a changed setting does not matter in one run, or else what keeps the resource down there."""
+        builder = self._builder
+        run = self._runs[side]
+        start = builder.actions[0].positions[side] if builder.actions else None
         for change in builder.changes:
-            fact = reasons.describe_setting(self._runs, start, change, self.primitive, lang, self._is_on_board)
+            fact = reasons.describe_setting(run, start, change, self.primitive, self._lang, self._is_on_board)
             if fact:
                 return fact
-        obstacle = "" if self.after.is_healthy else reasons.explain_state(self._runs[1], self.primitive, lang).full
-        return obstacle or self._translate("why.same_decisions", resource=self._name_service(self.resource))
+        return "" if self.after.is_healthy else reasons.explain_state(run, self.primitive, self._lang).full
 
     def advise_quorum(self, trial: AlternativeBuilder[Any]) -> list[str]:
         """Return sentences on how enforcing quorum would have been safer, or none if it would not.

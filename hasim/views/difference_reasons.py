@@ -210,17 +210,16 @@ def _explain_fencing(session: Replay, episode: Episode, fencing: Fencing, lang: 
 
 
 def describe_setting(
-    runs: tuple[Replay, Replay], start: int | None, change: SettingChange, resource: str, lang: str, is_on_board: bool
+    session: Replay, start: int | None, change: SettingChange, resource: str, lang: str, is_on_board: bool
 ) -> str:
-    """Return a sentence on why a changed setting has made no difference, or "" if no reason is known.
+    """Return a sentence on why a changed setting does not matter in one run, or "" if no reason is known.
 
-    `start` is the alternative's number of inputs before the first action, or None if there was no action.
+    `start` is the run's number of inputs before the first action, or None if there was no action.
     """
-    _, session = runs
-    original, alternative = (run.replay.timeline() for run in runs)
+    timeline = session.replay.timeline()
     # A change that names no resource concerns all primitives.
-    concerned = alternative.configuration.members.get(change.resource or "", alternative.primitives)
-    counts = [row for row in alternative.fail_counts if row.resource in concerned]
+    concerned = timeline.configuration.members.get(change.resource or "", timeline.primitives)
+    counts = [row for row in timeline.fail_counts if row.resource in concerned]
     match change.name:
         case "no_quorum_policy" | "node_count":
             return _describe_quorum(session, lang, is_policy_changed=change.name == "no_quorum_policy")
@@ -228,9 +227,9 @@ def describe_setting(
             # It has ended up there without the preference too, so explain only where it ran initially.
             text, reason = _explain_omission(Branch(session, None, start), omitted=None, resource=resource, lang=lang)
             return join_sentences([text + translate("sentence.end", lang), reason.full], lang)
-        case "stickiness" | "preferred_node" if resource not in alternative.cloned:
-            return _describe_placement_setting(session, alternative, change, resource, lang)
-        case "fencing" if not original.fencings and not alternative.fencings:
+        case "stickiness" | "preferred_node" if resource not in timeline.cloned:
+            return _describe_placement_setting(session, timeline, change, resource, lang)
+        case "fencing" if not timeline.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
             key = "what_if.why.no_failure.resource" if change.resource else "what_if.why.no_failure"
@@ -276,11 +275,11 @@ def _describe_failure_timeout(
     lang: str,
     is_on_board: bool,
 ) -> str:
-    """Say whether a failure has expired. `counts` are the alternative's fail counts that the change concerns."""
+    """Say whether a failure has expired. `counts` are the run's fail counts that the change concerns."""
     if not seconds:  # With a timeout of 0, failures never expire.
         return ""
     if any(row.cause == "expired" for row in counts):
-        return translate("what_if.why.expired", lang, resource=resource, seconds=seconds)
+        return translate("what_if.why.expired", lang, resource=resource)
 
     latest = {(row.resource, row.node): row for row in counts}
     remaining = [row for row in latest.values() if row.fail_count]
@@ -319,13 +318,12 @@ def _describe_policy(session: Replay, lang: str) -> str:
 
 
 def _describe_quorum(session: Replay, lang: str, *, is_policy_changed: bool) -> str:
-    """Say which nodes of the alternative lost quorum and what the policy did, or why none lost it."""
+    """Say which nodes lost quorum and what the policy did, or why none lost it."""
     world = session.world
     timeline = session.replay.timeline()
     if list_inquorate(timeline):
         return _describe_policy(session, lang)
 
-    # No node of the alternative lost quorum.
     has_two_node = any(stack.corosync and stack.corosync.two_node for stack in world.stacks.values())
     if has_two_node and any(row.state in ("split", "off") for row in timeline.node_states):
         return translate("what_if.why.two_node", lang)  # A node was alone, but two_node let it keep quorum.

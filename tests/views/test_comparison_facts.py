@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 
 from hasim import Cluster, Session
-from hasim.i18n import split_sentences
 from hasim.i18n.display import format_duration
 from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.editing.observation import observe_runs
@@ -72,14 +71,15 @@ def test_exchanging_the_runs_exchanges_only_the_values(seed: int) -> None:
     backward = ComparisonWriter(builder, (alternative, original), "en")
     assert forward.describe_outcomes() == backward.describe_outcomes()[::-1]
 
-    text, exchanged = forward.describe_facts(), backward.describe_facts()
+    texts = forward.describe_facts()
+    text, exchanged = texts[0], backward.describe_facts()[0]
     assert read_facts(text) == [(fact, before, after) for fact, after, before in read_facts(exchanged)]
     for pattern in (r"\b(?:vip|web|db|site|cache)\b", "risking data corruption", r"In both runs[^.]*", "No difference"):
         assert re.findall(pattern, text) == re.findall(pattern, exchanged)
-    assert forward.explain().startswith(text.removesuffix(".")) or not builder.commands
+    assert forward.explain().startswith(tuple(texts)) or not builder.commands
 
-    # The first sentence keeps the order of the facts, and the headings have the figures of the plot.
-    facts = [fact for fact, _, _ in read_facts(split_sentences(text)[0])]
+    # The text keeps the order of the facts, and the headings have the figures of the plot.
+    facts = [fact for fact, _, _ in read_facts(re.sub(r" Also, .*", "", text))]
     assert facts == [fact for fact in PATTERNS if fact in facts]
     for run, heading in zip((original, alternative), forward.describe_outcomes(), strict=True):
         (block,) = build_blocks(run.replay.timeline(), [forward.resource])
@@ -112,7 +112,7 @@ def test_headings_have_the_same_fields_if_only_one_run_has_a_split_brain_or_a_fe
     assert comparison.outcomes[0].endswith(f"on two nodes {seconds}), 0 fencings")
     assert comparison.outcomes[1].endswith("total 0 s (down 0 s, on two nodes 0 s), 1 fencing")
     assert comparison.explanation.startswith(
-        f"With the change, web runs on two nodes{RISK} for 0 s instead of {seconds}, "
+        f"With the change, web runs on two nodes for 0 s instead of {seconds}{RISK}, "
         "and there are 0 takeovers without fencing instead of 1. "
     )
     counts = comparison.summary()[["unfenced_takeovers", "fencings"]]
@@ -145,7 +145,7 @@ def test_promoted_role_is_what_a_promotable_clone_has_twice() -> None:
     cluster.partition([primary])
     cluster.heal()
     comparison = cluster.what_if(fencing=True, no_quorum_policy="stop")
-    assert comparison.explanation.startswith(f"With the change, db is promoted on two nodes{RISK} for 0 s instead of")
+    assert comparison.explanation.startswith("With the change, db is promoted on two nodes for 0 s instead of")
     assert comparison.summary()["unfenced_takeovers"].tolist() == [1, 0]
 
 
@@ -155,7 +155,7 @@ def test_services_that_end_alike_share_the_first_clause() -> None:
         cluster.add_resource(name, preferred_node="n1")
     cluster.partition(["n1"])
     text = cluster.what_if(no_quorum_policy="ignore").explanation
-    assert text.startswith(f"With the change, web and db end up on two nodes{RISK} instead of running normally, and ")
+    assert text.startswith(f"With the change, web and db end up on two nodes{RISK} instead of running normally")
     assert "no-quorum-policy" in text
 
 

@@ -237,6 +237,8 @@ class WhatIfPanel:
         self.unchanged.value = _render_unchanged_settings(comparison, lang)
         self.commands.value = _render_commands(comparison.commands, lang)
         hint = "what_if.panel.hint" if comparison.action_times else "what_if.no_actions"
+        if comparison.skips_failures:
+            hint = "what_if.not_repeated"
         lead = comparison.explanation if comparison.changes else translate(hint, lang)
         notes = list(comparison.notes[:MAX_NOTES])
         if rest := comparison.notes[MAX_NOTES:]:

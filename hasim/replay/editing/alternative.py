@@ -6,6 +6,7 @@ import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
 from itertools import combinations, count
 from typing import Any, Final, Generic, NamedTuple
 
@@ -250,6 +251,17 @@ class AlternativeBuilder(Generic[ReplayT]):
             raise SessionError(translate("what_if.invalid_command", self._lang, value=change.value))
         return SettingChange(COMMAND, repair_surrogates(change.value))
 
+    @cached_property
+    def skips_failures(self) -> bool:
+        """Whether something failed before the user's first action, as in an exercise, and so without the changes."""
+        if [change.name for change in self.changes] == [NODE_COUNT.name]:
+            return False  # The setup is run again on the other nodes.
+        start = self.original.fork()
+        start.replay.seek(self._initial_count)
+        timeline = start.replay.timeline()
+        was_disturbed = any(row.end is not None for row in timeline.placement + timeline.node_states)
+        return was_disturbed or bool(timeline.fail_counts)
+
     @property
     def can_continue(self) -> bool:
         """Whether `build` can catch up with the original, because none of the repeated inputs has been undone."""
@@ -337,7 +349,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         self._run_pending_command(is_initial=True)
         if len(session.history) == start:  # Nothing had to be changed.
             return
-        seconds = _measure_reaction(session.world)
+        seconds = _measure_reaction(session)
         if seconds:
             # The wait is part of the initial cluster, and is undone together with the changes.
             session.apply({"wait": seconds, INITIAL_KEY: True, JOINED_KEY: True})
@@ -778,14 +790,15 @@ def _has_effect(session: Replay, line: str) -> bool:
 
 
 def _read_configuration(session: Replay) -> tuple[object, ...]:
-    """Return the configuration in the CIB, and the content of every node's files in /etc."""
-    contents = {}
+    """Return the configuration in the CIB, the nodes' files, and the timeouts on the SBD disks."""
+    files = {}
     for node, machine in session.world.machines.items():
         for path, entry in machine.files.entries.items():
-            if path.startswith("/etc/"):
-                contents[node, path] = entry.content
+            if not path.startswith(IGNORED_DIRECTORIES):
+                files[node, path] = entry.content, entry.mode  # Writing the same text again changes only the time.
+    timeouts = [disk.times for disk in session.world.disks.values()]
     cib = session.cib()
-    return cib and cib.configuration, contents
+    return cib and cib.configuration, files, timeouts
 
 
 def _serialize_skipped(action: HistoryAction, inputs: list[dict[str, Any]]) -> dict[str, Any]:
@@ -844,14 +857,17 @@ def _list_command_lines(steps: Sequence[Step]) -> list[str]:
     return [step.input.action.line for step in steps if isinstance(step.input.action, RunAction)]
 
 
-def _measure_reaction(world: World) -> float:
+def _measure_reaction(session: Replay) -> float:
     """Return the seconds that the cluster needs for the operations that a new configuration requires, or 0 for none.
 
     A needless wait would shift the failures in relation to the monitors, and change the downtime for a reason that has
-    nothing to do with the setting.
+    nothing to do with the setting. If a resource is down from the start, however, any reaction would prolong its outage
+    unless it is over before the timeline begins. That of a session with setup steps has already begun.
     """
+    world = session.world
     sim = Simulation(world)
     while is_busy(sim) and not is_only_monitoring(sim) and sim.time < world.time + SETTLE_TIMEOUT_MS:
         sim.step()
     has_operations = any(isinstance(record, OperationResultRecord) for record in sim.records)
-    return (sim.time - world.time) / 1000 if has_operations else 0
+    starts_down = not session.replay.setup_steps and session.replay.timeline().outages
+    return (sim.time - world.time) / 1000 if has_operations or starts_down else 0

@@ -26,11 +26,14 @@ def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT
     They continue until both have come to rest or, if a service is down in both, until a timer ends that in one.
     If it is then down in only one of them, they continue for another minute, counted from when that run has been down
     for as long as the other. An outage without an end therefore never has the smaller total.
+
+    If the alternative has not repeated earlier failures, the timelines of both copies begin after them.
     """
     sources = builder.original, builder.alternative
     for source in sources:
         source.replay.timeline()  # The copies inherit the samples, and so do those after the builder has continued.
     original, alternative = runs = builder.original.fork(), builder.alternative.fork()
+    original._state.hides_setup = alternative._state.hides_setup = builder.skips_failures
     if not builder.actions:
         return runs
     last = builder.actions[-1]

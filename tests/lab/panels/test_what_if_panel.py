@@ -12,6 +12,7 @@ from hasim.lab import Board
 from hasim.lab.magics import predict
 from hasim.lab.panels.what_if import ComparisonReply, WhatIfPanel
 from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.sandbox import hide_history
 from hasim.session import Session
 
 pytestmark = pytest.mark.slow
@@ -44,6 +45,17 @@ def panel(board: Board) -> WhatIfPanel:
     for _ in range(3):
         board.kill("httpd")
     return open_panel(board)
+
+
+def test_prepared_failure_is_said_not_to_be_repeated() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    panel = open_panel(Board(hide_history(session, len(session.history))))
+    for label in ("3", "1"):
+        panel.slider.value = label
+        finish(panel)
+        assert "are not repeated" in panel.explanation.value
+        assert "Nothing has happened" not in panel.explanation.value
 
 
 @pytest.mark.parametrize("tools", ["crm", "pcs"])
