@@ -62,6 +62,8 @@ def test_failure_that_is_caused_again_is_compared_alone() -> None:
     causes = [row.cause for row in comparison.alternative.replay.timeline().fail_counts]
     assert causes.count("failure") == 1
 
+    assert comparison.alternative.what_if(stickiness=0).skips_failures
+
     session.replay.adopt(comparison.alternative)  # The cluster itself keeps its whole past.
     assert session.replay.timeline() == Session.loads(session.dumps()).replay.timeline()
 
@@ -72,6 +74,8 @@ def test_setup_without_a_failure_is_not_mentioned() -> None:
     prepared = hide_history(session, len(session.history))
     prepared.kill("httpd")
     assert prepared.what_if(migration_threshold=5).explanation.startswith("No difference")
+    prepared.replay.adopt(prepared.what_if(command="crm resource move web node2").alternative)
+    assert not prepared.what_if(migration_threshold=5).skips_failures
 
 
 def test_making_a_change_does_not_prolong_an_outage_that_exists_from_the_start() -> None:

@@ -257,7 +257,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         if [change.name for change in self.changes] == [NODE_COUNT.name]:
             return False  # The setup is run again on the other nodes.
         start = self.original.fork()
-        start.replay.seek(self._initial_count)
+        start.replay.seek(0)
+        start._state.hides_setup = False  # The original may itself come from a comparison.
         timeline = start.replay.timeline()
         was_disturbed = any(row.end is not None for row in timeline.placement + timeline.node_states)
         return was_disturbed or bool(timeline.fail_counts)
