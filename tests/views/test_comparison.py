@@ -252,7 +252,7 @@ def test_policy_is_named_if_node_is_fenced_either_way() -> None:
     cluster = create_cluster(fencing=True)
     cluster.partition(cluster.running()["web"])
     text = cluster.what_if(no_quorum_policy="freeze").explanation
-    assert "with the change, vip is not stopped on n1: n1 lost quorum, and no-quorum-policy=freeze" in text
+    assert "with the change, vip is not stopped on n2: n2 lost quorum, and no-quorum-policy=freeze" in text
 
 
 def test_second_primary_is_subject() -> None:

@@ -129,14 +129,17 @@ def test_command_that_nothing_has_undone_runs_once(line: str) -> None:
 # Fencing
 
 
+@pytest.mark.parametrize("others", [{}, {"stickiness": 10}])  # With a stickiness, the cluster is built again.
 @pytest.mark.parametrize("node_count", [2, 3])
 @pytest.mark.parametrize("names", [["worker"], ["app", "worker", "zoo"]])
-def test_resources_start_where_they_did_without_fencing(node_count: int, names: list[str]) -> None:
-    cluster = Cluster(node_count)
-    cluster.wait(10)
+def test_resources_start_where_they_did_without_fencing(
+    node_count: int, names: list[str], others: dict[str, Any]
+) -> None:
+    cluster = Cluster(node_count, fencing=False)
     for name in names:
         cluster.add_resource(name)
-    running = cluster.what_if(fencing=True).alternative.running()
+        cluster.wait(10)
+    running = cluster.what_if(fencing=True, **others).alternative.running()
     assert running.pop("power-switch")
     assert running == cluster.running()
 

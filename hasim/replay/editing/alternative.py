@@ -606,12 +606,14 @@ class AlternativeBuilder(Generic[ReplayT]):
             self._follow_resource(call)
         else:
             self._check_not_removed([call["target"], call.get("node")])
+        is_fencing_replaced = False
         if "settings" in call:
             call["settings"] = self._replace_settings(call, steps)
+            is_fencing_replaced = call["settings"].get("fencing") != recorded.call["settings"].get("fencing")
 
         # The editor writes these two keys anew.
         metadata = {key: value for key, value in recorded.metadata.items() if key not in (CALL_KEY, DEFAULTS_KEY)}
-        editor = ConfigEditor(session, metadata)
+        editor = ConfigEditor(session, metadata, places_device_last=is_fencing_replaced)
         start = len(session.history)
         if verb == "pause":
             editor.pause(call)
@@ -750,7 +752,7 @@ def _create_editor(session: Replay, *, is_initial: bool) -> ConfigEditor:
     metadata = {INSTANT_KEY: True, JOINED_KEY: True}
     if is_initial:
         metadata[INITIAL_KEY] = True
-    return ConfigEditor(session, metadata)
+    return ConfigEditor(session, metadata, places_device_last=True)
 
 
 def _run_command(session: Replay, line: str, *, is_initial: bool = False) -> None:

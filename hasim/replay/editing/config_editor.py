@@ -51,10 +51,14 @@ def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
 
 
 class ConfigEditor:
-    """An editor that adds inputs with the given metadata to a session. Its methods raise SessionError."""
+    """An editor that adds inputs with the given metadata to a session. Its methods raise SessionError.
 
-    def __init__(self, session: Replay, metadata: Mapping[str, Any]) -> None:
+    With `places_device_last`, a fence device that it adds leaves the other resources where they would be without it.
+    """
+
+    def __init__(self, session: Replay, metadata: Mapping[str, Any], *, places_device_last: bool = False) -> None:
         self._session = session
+        self._places_device_last = places_device_last
         self.metadata = dict(metadata)
         self._call: Mapping[str, Any] = {}
         self._has_begun = False
@@ -163,7 +167,7 @@ class ConfigEditor:
             self._store_defaults(values)
         # Without a device, Pacemaker would refuse to start resources, so it must exist first.
         if values.get("fencing") and not has_fence_device(self.cib):
-            self.commit(add_fence_device(self.cib, self._session.world))
+            self.commit(add_fence_device(self.cib, self._session.world, is_placed_last=self._places_device_last))
         cib = write_settings(self.cib, values, resource)
         # With "suicide", nodes without quorum fence themselves, which requires fencing.
         is_contradictory = read_property(cib, "no_quorum_policy") == "suicide" and not read_property(cib, "fencing")

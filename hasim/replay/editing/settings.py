@@ -73,15 +73,16 @@ def build_switch_parameters(world: World) -> dict[str, str]:
     return parameters
 
 
-def add_fence_device(cib: Cib, world: World) -> Cib:
-    """Add a device for the power switch to which all simulated machines are connected."""
+def add_fence_device(cib: Cib, world: World, *, is_placed_last: bool = False) -> Cib:
+    """Add a device for the power switch to which all simulated machines are connected.
+
+    A tie goes to the node with the fewest resources, so only a device that `is_placed_last` cannot push another away.
+    """
     id = configuration.choose_id(cib, "power-switch")
     parameters = build_switch_parameters(world)
-    children = (
-        configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters),
-        # A tie goes to the node with the fewest resources. Placed last, the device cannot push another one away.
-        configuration.build_set("meta_attributes", f"{id}-meta_attributes", {"priority": "-1"}),
-        Element("operations", {}, (configuration.build_monitor(id, 60),)),
-    )
-    device = Element("primitive", {"id": id, "class": "stonith", "type": SWITCH_AGENT}, children)
+    sets = [configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters)]
+    if is_placed_last:
+        sets += [configuration.build_set("meta_attributes", f"{id}-meta_attributes", {"priority": "-1"})]
+    operations = Element("operations", {}, (configuration.build_monitor(id, 60),))
+    device = Element("primitive", {"id": id, "class": "stonith", "type": SWITCH_AGENT}, (*sets, operations))
     return configuration.append(cib, "resources", device)
