@@ -166,12 +166,18 @@ def _is_meant_to_change(step: Step) -> bool:
     return isinstance(action, RunAction) and is_changing_command(action.line)
 
 
+def _has_failed(step: Step) -> bool:
+    """Return whether a command has failed. A query may answer with its exit status, as a fence agent does for "off"."""
+    is_query_result = step.result.stdout and not step.result.stderr
+    return step.result.exit != 0 and not is_query_result
+
+
 def _describe_failure(attempts: list[Step], lang: str) -> str:
     """Say that the last attempt was a command that failed, or return ""."""
     if not attempts:
         return ""
     last = attempts[-1]
-    if isinstance(last.input.action, RunAction) and last.result.exit:
+    if isinstance(last.input.action, RunAction) and _has_failed(last):
         return translate("step.failed", lang, node=last.input.action.node, status=last.result.exit)
     return ""
 
@@ -514,7 +520,7 @@ class StepPanel:
             has_failed = True
             verdict = translate("step.stuck", lang, change=truncate(blocker, MAX_BLOCKER_LENGTH))
         else:
-            has_failed = bool(last.result.exit) and _is_meant_to_change(last)
+            has_failed = _has_failed(last) and _is_meant_to_change(last)
             progress = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
             verdict = _describe_failure(attempts, lang) or progress
         if tried_attempt is not last and not self._lesson.is_project:

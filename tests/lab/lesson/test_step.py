@@ -488,6 +488,14 @@ def test_command_on_wrong_node_is_reported(lesson: LessonKernel) -> None:
 
 
 @pytest.mark.slow
+def test_answer_of_a_query_is_no_failure(lesson: LessonKernel) -> None:
+    panel, _ = open_step(lesson, "kill-node2-2")
+    type_commands(lesson.board, "node1", "systemctl is-active httpd")
+    assert 3 in [step.result.exit for step in lesson.board.session.history]
+    assert "exit status" not in panel.card.html
+
+
+@pytest.mark.slow
 def test_start_over_reverts_an_overshoot_and_keeps_it(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     assert not panel.card.actions["restart"].callback
