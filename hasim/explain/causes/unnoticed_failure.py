@@ -22,8 +22,9 @@ from hasim.explain.statement import HIDDEN_CAUSE, Statement
 from hasim.i18n import format_list
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents.node_attributes import PING_AGENTS
+from hasim.simulator.stack.agents.script import is_crash_overlooked
 from hasim.simulator.stack.agents.systemd import resolve_unit
-from hasim.simulator.stack.status.cluster_status import find_running
+from hasim.simulator.stack.status.cluster_status import find_running, read_node_parameters
 from hasim.simulator.stack.status.service_availability import WEB_AGENT_PREFIXES, find_blocked_port
 from hasim.simulator.stack.world import World
 
@@ -45,7 +46,7 @@ def find_unnoticed_failure(world: World, cib: Cib, name: str, lang: str) -> Expl
     if dead is None:
         return None
     leaf, node = dead
-    cause = _blame_detection(world, leaf, node)
+    cause = _blame_detection(world, cib, leaf, node)
     causes = (cause,)
     return Explanation(
         leaf.name,
@@ -153,7 +154,7 @@ def find_enabled_unit(world: World, leaf: Primitive, lang: str) -> Statement | N
     return build_hazard("enabled", min(unit_by_node.values()), nodes).to_statement(HIDDEN_CAUSE)
 
 
-def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
+def _blame_detection(world: World, cib: Cib, leaf: Primitive, node: Node) -> Cause:
     """Return the cause that explains why the failure has not been detected."""
     if not world.machines[node.name].on:
         key = "loss-undetected" if world.machines[node.name].power == "off" else "loss-undetected.booting"
@@ -173,6 +174,8 @@ def _blame_detection(world: World, leaf: Primitive, node: Node) -> Cause:
         # The monitor finds every crash. A migration-threshold of 0 means that there is no limit.
         key = "crash-loop" if 0 < leaf.migration_threshold < INFINITY else "crash-loop.unlimited"
         fields |= {"count": str(fail_count), "threshold": str(leaf.migration_threshold)}
+    elif is_crash_overlooked(world.machines[node.name], read_node_parameters(world, node.name, leaf.element, cib)):
+        key = "monitor-faulty"
     elif intervals_ms:  # A monitor is active, and its next run is still to come.
         key = "monitor-interval"
         fields["seconds"] = f"{min(intervals_ms) / 1000:g}"

@@ -139,10 +139,14 @@ class SystemdJob:
 
 @dataclass(frozen=True, slots=True)
 class AgentReport:
-    """A status report from an agent script: a monitor exit status and the resource's meta-attributes."""
+    """A status report from an agent script: a monitor exit status and the resource's meta-attributes.
+
+    ``needs_process`` is true once the agent has started a background process for the resource.
+    """
 
     status: int
     meta: Mapping[str, str]
+    needs_process: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 
-from hasim.core.errors import VerbError
 from hasim.course import ExerciseResult, TaskAttempt, load_task
 from hasim.course.goals.named_conditions import is_one_cluster
 from hasim.course.lessons.registry import list_ids
@@ -133,10 +132,15 @@ def test_kill_ends_a_process_that_the_monitor_does_not_watch() -> None:
     (node,) = attempt.session.running()["worker"]
     attempt.session.kill("worker")
     assert attempt.session.run(node, "pgrep -x sleep").exit == 1
-    with pytest.raises(VerbError, match="No such process"):
+    assert attempt.session.running()["worker"] == []
+    attempt.session.wait(60)
+    assert "monitor action reports success" in str(attempt.session.why("worker"))
+    with pytest.raises(SessionError):
         attempt.session.kill("worker")
     assert attempt.session.fail_count("worker", node) == 0
     attempt.solve()
+    (outage,) = attempt.session.downtime("worker").itertuples()
+    assert outage.seconds > 60  # It began with the kill, not with the repair of the monitor.
     assert attempt.check()
 
 

@@ -119,8 +119,8 @@ class ScriptAgent(ResourceAgent):
     phases = (_RUNNING, _ENDLESS)
 
     def is_running(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
-        """Return whether the script's monitor would find the resource running."""
-        return _query_status(machine, parameters) in (OK, PROMOTED)
+        """Return whether the script's monitor would find the resource running, and its process has not ended."""
+        return not _has_lost_process(machine, parameters) and _query_status(machine, parameters) in (OK, PROMOTED)
 
     def is_promoted(self, machine: Machine, parameters: Mapping[str, str]) -> bool:
         """Return whether the script's monitor would find the resource promoted."""
@@ -211,9 +211,30 @@ def _store_report(call: AgentCall, rc: int) -> None:
     else:
         return
     old = reports.get(request.resource)
-    if call.machine.on and (old is None or old.status != status):
-        report = AgentReport(status, request.meta or (old.meta if old else {}))
+    needs_process = (old is not None and old.needs_process) or request.resource in _list_owners(call.machine)
+    if call.machine.on and (old is None or (old.status, old.needs_process) != (status, needs_process)):
+        report = AgentReport(status, request.meta or (old.meta if old else {}), needs_process)
         call.set_machine(replace(call.machine, agent_reports={**reports, request.resource: report}))
+
+
+def _list_owners(machine: Machine) -> set[str]:
+    """Return the resources for which background processes were started. One that a user has started gives ""."""
+    return {each.data["started_for"] for each in machine.processes.by_pid.values() if "started_for" in each.data}
+
+
+def _has_lost_process(machine: Machine, parameters: Mapping[str, str]) -> bool:
+    """Return whether a resource's process has ended, and no process that was started by hand could replace it."""
+    resource = parameters.get("#id", "")
+    report = machine.agent_reports.get(resource)
+    if report is None or not report.needs_process:
+        return False
+    other_resources = machine.agent_reports.keys() - {resource}
+    return _list_owners(machine) <= other_resources
+
+
+def is_crash_overlooked(machine: Machine, parameters: Mapping[str, str]) -> bool:
+    """Return whether a script's monitor reports success although the resource's process has ended."""
+    return _has_lost_process(machine, parameters) and _query_status(machine, parameters) in (OK, PROMOTED)
 
 
 _recent_runs: deque[tuple[ScriptCommand, Machine, ScriptRun]] = deque(maxlen=64)

@@ -26,7 +26,6 @@ from hasim.simulator.stack.agents.stub import StubAgent
 from hasim.simulator.stack.agents.systemd import SystemdUnit
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.faults.targets import (
-    StateFileFaultTarget,
     build_break_command,
     build_signal_command,
     build_tree_kill,
@@ -139,29 +138,17 @@ def _build_native_command(world: World, target: RunningPrimitive) -> str | None:
         case Exportfs() | IscsiAgent() | NfsServer():
             return None  # This is kernel state, not a process.
         case StubAgent() if not isinstance(agent, MysqlAgent):  # MysqlAgent extends the stub, but runs a server.
-            return _build_owned_kill(machine, primitive, "resource")
-    fault_target = find_fault_target(world, node, target.element)
-    if isinstance(fault_target, Process):
-        return build_tree_kill(machine, fault_target)
-    # A faulty monitor does not notice that its process has ended.
-    if command := _build_owned_kill(machine, primitive, "started_for"):
-        return command
-    if isinstance(fault_target, StateFileFaultTarget) and fault_target.path.endswith(".pid"):
-        # The process has ended already. Deleting its file would report the crash in place of the monitor.
-        return f"kill -9 $(cat {quote_command(fault_target.path)})"
+            owned = (
+                process
+                for process in machine.processes.by_pid.values()
+                if str(process.data.get("resource", "")).partition(":")[0] == primitive.configured_id
+            )
+            return _join(build_tree_kill(machine, process) for process in owned)
+    if isinstance(process := find_fault_target(world, node, target.element), Process):
+        return build_tree_kill(machine, process)
     if isinstance(agent, SystemdUnit):
         return quote_command("systemctl", "stop", primitive.type)
     return build_break_command(target.element, node, world)
-
-
-def _build_owned_kill(machine: Machine, primitive: Primitive, key: str) -> str:
-    """Return a command that kills the processes whose data names a primitive under `key`, or "" if there are none."""
-    owned = (
-        process
-        for process in machine.processes.by_pid.values()
-        if str(process.data.get(key, "")).partition(":")[0] == primitive.configured_id
-    )
-    return _join(build_tree_kill(machine, process) for process in owned)
 
 
 def _prepend_unmount(machine: Machine, pattern: str, command: str) -> str:
