@@ -10,11 +10,11 @@ from math import floor, inf
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
+from hasim.core.cib.score import format_score
 from hasim.i18n import translate
 from hasim.plotting._axes import blend, clamp, mix_colors
 from hasim.plotting._marks import Box, Label, Rect, Rule, Scene, list_state_marks
 from hasim.plotting._time_chart import PADDING_EM, SWATCH, SYMBOL_EM, KeyEntry, TimeChart, measure_label
-from hasim.views.labels import format_fail_count
 from hasim.views.states import RESOURCE_STATES, StateStyle
 from hasim.views.timeline_blocks import Lane
 from hasim.views.timeline_series import LANE_STATES
@@ -67,7 +67,7 @@ def format_current_count(lane: Lane, lang: str) -> str:
     count = lane.fail_count.current
     if lane.threshold.current and count < INFINITY:
         return translate("plot.count_of_threshold", lang, number=count, threshold=lane.threshold.current)
-    return format_fail_count(count)
+    return format_score(count)
 
 
 class LaneChart(TimeChart):

@@ -44,7 +44,7 @@ from hasim.replay.state import ReplayMismatch, ReplayState
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status import cluster_status
 from hasim.simulator.stack.status.cluster_status import ClusterStatus
-from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
@@ -216,9 +216,7 @@ class Replay:
         >>> Session("tutorial").view("node2").resources["httpd"]
         {'node1': 'Started'}
         """
-        if node is not None:
-            self._check_node(node)
-        viewpoint = find_viewpoint(self.world, node)
+        viewpoint = self._find_viewpoint(node)
         if viewpoint is None:
             return None
         status = cluster_status.read_cib_status(viewpoint.cib, int(self.world.now), self.world.timezone)
@@ -247,9 +245,7 @@ class Replay:
         >>> Session("tutorial").cib().by_id("httpd").get("type")
         'apache'
         """
-        if node is not None:
-            self._check_node(node)
-        viewpoint = find_viewpoint(self.world, node)
+        viewpoint = self._find_viewpoint(node)
         return viewpoint.cib if viewpoint else None
 
     def running(self) -> dict[str, list[str]]:
@@ -655,6 +651,12 @@ class Replay:
         count = count_initial(steps)
         start = steps[count - 1].world if count else self._state.initial_world
         return list_episodes(start, steps[count:])
+
+    def _find_viewpoint(self, node: str | None) -> Viewpoint | None:
+        """Return the viewpoint of a node, or else the default one. Raises UnknownNameError."""
+        if node is not None:
+            self._check_node(node)
+        return find_viewpoint(self.world, node)
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)

@@ -5,13 +5,14 @@ from math import inf
 from typing import Final
 
 from hasim.core.cib import INFINITY
+from hasim.core.cib.score import format_score
 from hasim.i18n import format_list, has_message, join_sentences, translate
 from hasim.i18n.display import format_duration
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.views.cluster import ClusterView, NodeView, ResourceView
 from hasim.views.connectivity import label_sides
-from hasim.views.labels import format_fail_count, join_with_commas
+from hasim.views.labels import join_with_commas
 from hasim.views.states import RESOURCE_STATES
 from hasim.views.timeline_blocks import Lane, ServiceBlock, build_blocks
 from hasim.views.timeline_columns import label_steps, merge_repeats
@@ -125,7 +126,7 @@ def _describe_client(view: ClusterView, lang: str) -> Iterator[str]:
     client = view.client
     if client is not None:
         key = "placement.sentence.client" if client.servers else "placement.sentence.client.no_server"
-        servers = format_list(list(client.servers), lang)
+        servers = format_list(client.servers, lang)
         seen = describe_client_result(client.result, lang)
         yield translate(key, lang, address=client.address, seen=seen, servers=servers)
 
@@ -191,7 +192,7 @@ def _describe_counts(lane: Lane, lang: str) -> str:
     """Return a clause with the sequence of a lane's fail counts, in which expiries are marked."""
     steps = []
     for time, count in lane.fail_count.changes:
-        text = format_fail_count(count)
+        text = format_score(count)
         if time in lane.expiries:
             text += f" ({translate('plot.action.expired', lang)})"
         steps.append(text)

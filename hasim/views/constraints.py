@@ -165,7 +165,7 @@ def _add_constraint(graph: nx.MultiDiGraph[str], resource: str, target: str | No
 def _read_group(group: Group) -> _Edges:
     """Yield the implicit order and colocation between adjacent members."""
     unset = dict.fromkeys(("rsc_role", "with_rsc_role"))
-    for first, then in pairwise(_list_ids(group.children)):
+    for first, then in pairwise(list_configured_ids(group.children)):
         if group.ordered:
             yield first, then, {"kind": "order", **_read_order_options(group.element, "start", "start")}
         if group.colocated:
@@ -188,7 +188,7 @@ def _read_location(element: Element, cluster: WorkingSet) -> _Edges:
             yield resource, entry.node.name, {**defaults, **options}
 
     # Add the rules that currently match no node.
-    resources = _list_ids(location.resource for location in locations)
+    resources = list_configured_ids(location.resource for location in locations)
     for resource, rule in product(resources, rules.values()):
         if (resource, rule.id) not in matched:
             yield resource, None, {**defaults, "rule": _format_rule(rule), "role": rule.get("role")}
@@ -209,7 +209,7 @@ def _resolve_rules(element: Element, cluster: WorkingSet) -> dict[str, Element]:
 
 def _resolve_ids(element: Element, attribute: str, cluster: WorkingSet) -> list[str]:
     """Return the ids of the resources that an attribute of a constraint refers to."""
-    return _list_ids(resolve(cluster, element.get(attribute) or ""))
+    return list_configured_ids(resolve(cluster, element.get(attribute) or ""))
 
 
 def _read_colocation(element: Element, cluster: WorkingSet) -> _Edges:
@@ -255,7 +255,7 @@ def _read_order_sets(element: Element, cluster: WorkingSet) -> _Edges:
     previous_action = "start"
     require_all = True
     for resource_set in iter_sets(cluster, element):
-        members = _list_ids(list_members(cluster, resource_set))
+        members = list_configured_ids(list_members(cluster, resource_set))
         if not members:
             continue
         action = resource_set.get("action") or "start"
@@ -292,7 +292,8 @@ def _read_order_options(element: Element, first_action: str, then_action: str) -
     }
 
 
-def _list_ids(resources: Iterable[Resource]) -> list[str]:
+def list_configured_ids(resources: Iterable[Resource]) -> list[str]:
+    """Return the ids of resources in order. All instances of a clone share one."""
     return list(dict.fromkeys(resource.configured_id for resource in resources))
 
 

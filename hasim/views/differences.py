@@ -82,7 +82,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     timeline = session.replay.timeline()
     members = timeline.configuration.members.get(name) or (name,)
     segments = [placement[member].current for member in members if member in placement] or [PlacementSegment()]
-    is_duplicated = any(row.end is None for row in timeline.select_multiple_active([name]))
+    is_duplicated = timeline.is_multiple_active(name)
     # The last member of a group runs only where all others do, but any of them can be the one that runs twice.
     final = max(segments, key=lambda segment: len(segment.nodes)) if is_duplicated else segments[-1]
     if not final.nodes:  # The processes of a resource that has failed to stop still exist.

@@ -47,7 +47,7 @@ def label_node(node: NodeView, lang: str) -> str:
 
 def label_client(client: ClientView, lang: str) -> str:
     """Return the result of the client's request."""
-    return translate(f"caption.client.{client.result}", lang, servers=format_list(list(client.servers), lang))
+    return translate(f"caption.client.{client.result}", lang, servers=format_list(client.servers, lang))
 
 
 def label_role(instance: InstanceView) -> str:
@@ -135,19 +135,14 @@ def join_with_commas(items: Iterable[str], lang: str) -> str:
     return comma.join(items)
 
 
-def abbreviate_list(items: list[str], limit: int, lang: str) -> str:
+def abbreviate_list(items: Sequence[str], limit: int, lang: str) -> str:
     """Join the first `limit` items and state how many are omitted."""
     if len(items) <= limit:
         return format_list(items, lang)
     return translate("plot.truncated_list", lang, items=join_with_commas(items[:limit], lang), count=len(items) - limit)
 
 
-def format_fail_count(count: int) -> str:
-    """Format a fail count as the Pacemaker tools do."""
-    return "INFINITY" if count >= INFINITY else str(count)
-
-
 def format_sides(sides: Sequence[Sequence[str]], lang: str) -> str:
     """Format the sides of a partition, as in "a, b | c"."""
-    texts = [join_with_commas(side, lang) if len(side) <= 4 else abbreviate_list(list(side), 3, lang) for side in sides]
+    texts = [join_with_commas(side, lang) if len(side) <= 4 else abbreviate_list(side, 3, lang) for side in sides]
     return " | ".join(texts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 from operator import itemgetter
@@ -26,6 +26,7 @@ _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
 _EPSILON_SECONDS: Final = 1e-6
 _V = TypeVar("_V")
+_W = TypeVar("_W")
 
 
 class Period(NamedTuple, Generic[_V]):
@@ -100,6 +101,13 @@ class StepSeries(Generic[_V]):
             return self
         first = max(self._count_changes(start - _EPSILON_SECONDS) - 1, 0)
         return type(self)(self.changes[first : self._count_changes(end)])
+
+    def combine(self, other: StepSeries[_W], function: Callable[[_V, _W], str]) -> StepSeries[str]:
+        """Return the series of the states that `function` derives from the values of both series at each time."""
+        times = sorted({-inf, *self.times, *other.times})
+        changes = [(time, function(self.get(time), other.get(time))) for time in times]
+        _, initial = changes[0]
+        return StepSeries.from_changes(initial, changes)
 
     def list_periods(self) -> list[Period[_V]]:
         """Return the period of each value."""
@@ -266,10 +274,8 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
         statuses.append((status, span.start / 1000, end))
     reason = _build_reasons(timeline, service)
     if service == WEBSITE:  # Whatever the client sees, a second copy counts as it does in `Session.downtime`.
-        own = _build_reasons(timeline, configuration.website)
-        times = sorted({time for time, _ in (*reason.changes, *own.changes)})
-        changes = [(time, MULTIPLE_ACTIVE if own.get(time) == MULTIPLE_ACTIVE else reason.get(time)) for time in times]
-        reason = StepSeries.from_changes(changes[0][1], changes[1:])
+        own_reason = _build_reasons(timeline, configuration.website)
+        reason = reason.combine(own_reason, lambda seen, own: own if own == MULTIPLE_ACTIVE else seen)
     return ClientSeries(
         service=service,
         status=StepSeries.from_intervals(statuses, timeline.start, default=""),
@@ -302,11 +308,10 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     workers = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
     has_workers = StepSeries.from_intervals(workers, timeline.start, default=False)
 
-    def find_role(time: float) -> str:
-        """Return the role on the node at a time."""
-        segment = placement.get(time)
+    def find_role(segment: PlacementSegment, are_workers_left: bool) -> str:
+        """Return the role on the node during a segment."""
         if node not in segment.nodes:
-            return "workers" if has_workers.get(time) else ""
+            return "workers" if are_workers_left else ""
         if node in segment.promoted:
             exceeds_limit = promoted_max > 0 and len(segment.promoted) > promoted_max
             return "overpromoted" if exceeds_limit else "promoted"
@@ -314,8 +319,7 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
             return "unpromoted"
         return "duplicate" if is_single and len(segment.nodes) > 1 else "running"
 
-    times = sorted({time for time, _ in (*placement.changes, *has_workers.changes)})
-    return StepSeries.from_changes(find_role(-inf), [(time, find_role(time)) for time in times])
+    return placement.combine(has_workers, find_role)
 
 
 def build_states(timeline: Timeline, node: str) -> StepSeries[str]:
@@ -351,14 +355,12 @@ def _combine_states(timeline: Timeline, node: str) -> StepSeries[str]:
     own = build_series(timeline.node_states, default="off")
     fencing = build_series(timeline.fencing_states, default="")
 
-    def find_state(time: float) -> str:
-        state = own.get(time)
-        if fencing.get(time) == "fenced" and state not in ("off", "offline"):
+    def find_state(state: str, fencing_state: str) -> str:
+        if fencing_state == "fenced" and state not in ("off", "offline"):
             return state  # It runs the cluster software again, or has never stopped.
-        return fencing.get(time) or state
+        return fencing_state or state
 
-    times = sorted({*own.times, *fencing.times})
-    return StepSeries.from_changes(find_state(-inf), [(time, find_state(time)) for time in times])
+    return own.combine(fencing, find_state)
 
 
 def _contains_any(period: Period[str], times: Iterable[float]) -> bool:

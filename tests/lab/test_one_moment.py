@@ -10,6 +10,7 @@ from xml.etree.ElementTree import Element, fromstring
 import pytest
 
 from hasim import Session
+from hasim.core.cib.score import format_score
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons.compiled import LESSONS
 from hasim.i18n import LANGUAGES, translate
@@ -18,7 +19,6 @@ from hasim.lab import Board
 from hasim.plotting._axes import measure_text
 from hasim.replay.history.timeline import WEBSITE, Timeline
 from hasim.views.cluster import ClusterView
-from hasim.views.labels import format_fail_count
 from hasim.views.timeline_series import build_client_series
 from tests.lab.board_inspection import iter_visible, request_plot
 from tests.support.plot_oracle import expand_lanes
@@ -134,7 +134,7 @@ def compare_lanes(
             fail_counts = next(each.fail_counts for each in last_view.resources if each.id == resource.id)
         for node, (text,) in read_labels(svg, index, f"current-count:{resource.id}@").items():
             count = re.split("[ /]", text.split(": ")[-1])[0].replace("∞", "INFINITY")
-            if count != format_fail_count(fail_counts.get(node, 0)):
+            if count != format_score(fail_counts.get(node, 0)):
                 yield f"the lane of {resource.id} on {node} shows {text}, the diagram {fail_counts}"
     for resource in (each for each in view.resources if title.endswith(f": {each.id}")):
         roles = dict(name.split("=") for name in read_labels(svg, index, f"current-role:{resource.id}@"))
@@ -146,7 +146,7 @@ def compare_lanes(
         }
         if not counts and not resource.fail_counts:  # Rows of zeros may be left out.
             continue
-        if counts != {node.name: format_fail_count(resource.fail_counts.get(node.name, 0)) for node in view.nodes}:
+        if counts != {node.name: format_score(resource.fail_counts.get(node.name, 0)) for node in view.nodes}:
             yield f"the lanes show the fail counts {counts}, the diagram {resource.fail_counts}"
 
 

@@ -269,16 +269,21 @@ def has_fencing_delay(session: Session, delay: str) -> bool:
     return delays == {parse_duration(delay)}
 
 
+def _read_delay_ranges(session: Session) -> dict[str, tuple[int, int]]:
+    """Return the shortest and the longest delay, in milliseconds, before each node is fenced."""
+    return read_fence_delays(unpack_now(get_cib(session), session.world))
+
+
 def has_unequal_fencing_delays(session: Session) -> bool:
     """Return whether the devices' delays are random or differ between the nodes, so that they can decide a race."""
-    ranges = read_fence_delays(unpack_now(get_cib(session), session.world))
+    ranges = _read_delay_ranges(session)
     limits_ms = {limit for shortest_and_longest in ranges.values() for limit in shortest_and_longest}
     return len(limits_ms) > 1
 
 
 def is_favored_by_delay(session: Session, node: str) -> bool:
     """Return whether the fencing of `node` always waits longer than that of any other node."""
-    ranges = read_fence_delays(unpack_now(get_cib(session), session.world))
+    ranges = _read_delay_ranges(session)
     shortest_ms, _ = ranges.pop(node, (0, 0))
     return shortest_ms > max((longest_ms for _, longest_ms in ranges.values()), default=0)
 

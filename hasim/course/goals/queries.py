@@ -87,7 +87,7 @@ def get_node_state(session: Session, node: str) -> str:
 
 def find_element(session: Session, name: str) -> Element | None:
     """Return the configuration element with the given id, or None."""
-    return next((element for element in get_cib(session).configuration.walk() if element.get("id") == name), None)
+    return get_cib(session).by_id(name)
 
 
 def list_constraints(session: Session, tag: str = "", *ids: str) -> list[Element]:
@@ -99,7 +99,7 @@ def list_constraints(session: Session, tag: str = "", *ids: str) -> list[Element
 def _list_referenced_ids(constraint: Element) -> set[str]:
     keys = ("rsc", "with-rsc", "first", "then", "node", "id")
     direct = {value for key in keys if (value := constraint.get(key))}
-    return direct | {element.get("id") or "" for element in constraint.walk() if element.tag == "resource_ref"}
+    return direct | {element.id for element in constraint.walk() if element.tag == "resource_ref"}
 
 
 def get_serving_node(session: Session, address: str = VIRTUAL_ADDRESS, client: str = "") -> str:

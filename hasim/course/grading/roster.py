@@ -43,8 +43,8 @@ def _read_entries(lines: list[str]) -> list[RosterEntry]:
     """Return an entry for each row of a table, or for each line of a list. A table without names has none."""
     heading, *rows = _split_table(lines)
     columns = [_normalize(cell) or "-" for cell in heading]
-    name_column = next((name for name in NAME_COLUMNS if name in columns), "")
-    id_column = next((name for name in ID_COLUMNS if name in columns), "")
+    name_column = _find_column(NAME_COLUMNS, columns)
+    id_column = _find_column(ID_COLUMNS, columns)
     if name_column and len(columns) > 1:  # A table.
         entries = []
         for row in rows:
@@ -57,6 +57,11 @@ def _read_entries(lines: list[str]) -> list[RosterEntry]:
     # A list, which may have a heading.
     names = lines[1:] if name_column else lines
     return [RosterEntry(_parse_name(line)) for line in names]
+
+
+def _find_column(headings: Iterable[str], columns: Sequence[str]) -> str:
+    """Return the first of the recognized headings that a table has, or ""."""
+    return next((heading for heading in headings if heading in columns), "")
 
 
 def _split_table(lines: list[str]) -> list[list[str]]:

@@ -287,7 +287,7 @@ def summarize_status(world: World, resources: Container[str] | None = None, with
     """
     machines = {}
     for name, machine in world.machines.items():
-        active_units = {unit for unit, state in machine.units.items() if state.active == "active"}
+        active_units = set(filter(machine.is_active, machine.units))
         machines[name] = machine.power, machine.chains, active_units
     statuses = {}
     for node, view in read_statuses(world).items():

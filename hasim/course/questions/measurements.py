@@ -32,14 +32,18 @@ def list_dc_nodes(session: Session) -> list[str]:
 
 def list_promoted_nodes(session: Session, resource: str) -> list[str]:
     """List the nodes on which a primitive actually runs in the promoted role."""
-    current = (row for row in session.replay.timeline().placement if row.end is None)
-    return [row.node for row in current if (row.resource, row.role) == (resource, "Promoted")]
+    return [node for node, role in _read_roles(session, resource).items() if role == "Promoted"]
 
 
 def read_role(session: Session, resource: str, node: str) -> str:
     """Return the role in which a primitive actually runs on a node, which can differ from what Pacemaker reports."""
-    current = (row for row in session.replay.timeline().placement if row.end is None)
-    return next((row.role for row in current if (row.resource, row.node) == (resource, node)), "Stopped")
+    return _read_roles(session, resource).get(node, "Stopped")
+
+
+def _read_roles(session: Session, resource: str) -> dict[str, str]:
+    """Return the role of a primitive on each node where it actually runs."""
+    rows = session.replay.timeline().placement
+    return {row.node: row.role for row in rows if row.resource == resource and row.end is None}
 
 
 def find_service_parts(session: Session, resource: str) -> dict[str, ServicePartKind]:

@@ -537,10 +537,11 @@ class AlternativeBuilder(Generic[ReplayT]):
         """
         if self._repeat_call(inputs[0], steps):
             return
-        has_changes = self.commands or self.alternative.nodes != self.original.nodes
+        has_other_nodes = self.alternative.nodes != self.original.nodes
+        has_changes = self.commands or has_other_nodes
         if has_changes and _is_full_settle(steps[0]):
             self._repeat_settle(before, steps[0])
-        elif is_link_fault(steps[0]) and self.alternative.nodes != self.original.nodes:
+        elif is_link_fault(steps[0]) and has_other_nodes:
             self._repeat_partition(steps)
         elif action and _is_resource_kill(before, action):
             self._repeat_kill(inputs[0], action)

@@ -599,14 +599,10 @@ def _find_machine_changes(name: str, old: Machine, new: Machine, make_effect: _E
         yield make_effect("packages", nodes=(name,))
     if _is_same_boot(old, new):
         for unit, service in SERVICES.items():
-            is_active = _is_unit_active(new, unit)
-            if is_active != _is_unit_active(old, unit):
+            is_active = new.is_active(unit)
+            if is_active != old.is_active(unit):
                 kind = "service.started" if is_active else "service.stopped"
                 yield make_effect(kind, nodes=(name,), values={"service": service})
-
-
-def _is_unit_active(machine: Machine, unit: str) -> bool:
-    return unit in machine.units and machine.units[unit].active == "active"
 
 
 def _describe_change(change: changes.Change, after: Cib, make_effect: _EffectFactory) -> Effect | None:

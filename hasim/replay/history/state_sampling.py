@@ -190,7 +190,7 @@ class StateSampler:
             internal: frozenset[str] = frozenset()
             if node in world.stacks:
                 internal = in_executor & list_internal_resources(world.stacks[node])
-            serving = (state.serving | internal) - _find_diskless(world, node, catalog)
+            serving = (state.serving | internal) - _find_diskless(sim, node, catalog)
             activity[node] = state._replace(serving=serving)
             # A web server that serves without its main process has only its workers left.
             for name in sorted((state.serving & web_servers) - running):
@@ -371,11 +371,10 @@ def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
     return len(first) == len(second) and all(map(is_, first, second))
 
 
-def _find_diskless(world: World | Simulation, node: str, catalog: SampledConfiguration) -> set[str]:
+def _find_diskless(sim: Simulation, node: str, catalog: SampledConfiguration) -> set[str]:
     """Return the primitives that cannot serve data on a node, because it has lost the connection to their disk."""
-    if not world.storage.lost:
+    if not sim.storage.lost:
         return set()
-    sim = Simulation(world) if isinstance(world, World) else world
     diskless = set()
     for part in catalog.parts:
         parameters = part.get_instances(node)[0]
@@ -447,9 +446,10 @@ def _read_catalog(cib: Cib, world: World | Simulation) -> SampledConfiguration:
             services.append(top.id)
             if top_members[0] not in enabled:  # Stopping a group's first member stops the rest.
                 disabled.add(top.id)
+    primitives = list_primitives(cib)
     catalog = SampledConfiguration(
-        primitives=tuple(dict.fromkeys(primitive.id for primitive in list_primitives(cib))),
-        fence_devices=frozenset(item.id for item in list_primitives(cib) if item.get("class") == "stonith"),
+        primitives=tuple(dict.fromkeys(primitive.id for primitive in primitives)),
+        fence_devices=frozenset(item.id for item in primitives if item.get("class") == "stonith"),
         parts=tuple(filter(None, parts.values())),
         resources=resources,
         services=tuple(services),

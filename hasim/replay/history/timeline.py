@@ -222,6 +222,10 @@ class Timeline:
         """Return whether a resource has an outage that has not ended."""
         return any(outage.end is None for outage in self.select_outages([resource]))
 
+    def is_multiple_active(self, resource: str) -> bool:
+        """Return whether a resource currently runs on too many nodes."""
+        return any(row.end is None for row in self.select_multiple_active([resource]))
+
     def list_members(self, service: str) -> Sequence[str]:
         """Return the primitives of a resource, or of `WEBSITE`."""
         members = self.configuration.members

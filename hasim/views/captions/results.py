@@ -189,10 +189,9 @@ def merge_results(results: Sequence[Claim], *, across_nodes: bool) -> list[Claim
     """Merge equivalent results for the same nodes or, with `across_nodes`, for any nodes."""
     groups: dict[object, list[Claim]] = {}
     for result in results:
-        if across_nodes and result.key not in DAMAGE_KEYS:
-            groups.setdefault(result.key, []).append(result)
-        else:
-            groups.setdefault((result.key, result.nodes), []).append(result)
+        ignores_nodes = across_nodes and result.key not in DAMAGE_KEYS
+        nodes = () if ignores_nodes else result.nodes
+        groups.setdefault((result.key, nodes), []).append(result)
     return sorted(map(_merge_group, groups.values()), key=lambda claim: claim.time)
 
 
@@ -387,8 +386,7 @@ def _list_node_results(narrative: Narrative) -> Iterator[Claim]:
     if joined:
         yield joined
         rebooted -= set(joined.nodes)
-    powered = [node.name for node in narrative.last.nodes if node.is_up]
-    up = tuple(name for name in powered if name in rebooted)
+    up = tuple(node.name for node in narrative.last.nodes if node.is_up and node.name in rebooted)
     if up:
         yield Claim("rebooted", HINT, nodes=up, time=_find_last_time(narrative, "rebooted"))
     unclean = _list_newly_unclean(narrative)

@@ -15,6 +15,7 @@ from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.i18n import translate
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
+from hasim.views.constraints import list_configured_ids
 from hasim.views.diagram.data import ScoreData, ScoreOverlayData
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
@@ -44,7 +45,7 @@ def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData 
             return build_score_overlay(world, parent.configured_id, lang)
 
     top = first.top
-    members = list(dict.fromkeys(leaf.configured_id for leaf in leaves))
+    members = list_configured_ids(leaves)
     instances = [leaf for leaf in leaves if leaf.configured_id == members[0]]  # Those of the first member.
     if top.promotable:
         title = translate("diagram.scores.promotion", lang, resource=name)

@@ -127,8 +127,7 @@ class FailureExplainer(Explainer):
         running = self.after.running()
         timeline = self.after.replay.timeline()
         for name in parts:
-            is_multiple_active = any(row.end is None for row in timeline.select_multiple_active([name]))
-            if is_multiple_active and name not in timeline.cloned:
+            if timeline.is_multiple_active(name) and name not in timeline.cloned:
                 return self._say("duplicate", resource=name, nodes=running[name])
         stopped = [name for name in parts if not running.get(name)]
         for name in stopped:
