@@ -237,6 +237,7 @@ def test_title_names_the_service_of_the_page_that_is_shown(lang: str) -> None:
     for node in ("node1", "node2"):
         board.session.run("node1", f"crm node utilization {node} set memory 8192")
     board.session.run("node1", "crm configure primitive db ocf:pacemaker:Dummy op monitor interval=10s")
+    board.session.settle()  # Otherwise the next command shares this column, and all columns fit on one page.
     board.session.run("node1", "crm resource utilization db set memory 6144")
     board.session.run("node1", "crm configure property placement-strategy=utilization")
     board.controller.refresh()
