@@ -6,7 +6,7 @@ import warnings
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from os import PathLike, fspath
-from pathlib import Path
+from pathlib import PurePath
 from statistics import mode
 from typing import TYPE_CHECKING
 
@@ -304,7 +304,7 @@ def grade_submissions(
     options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
     own_ids = list_graded_ids(load_exercise_file(exercises)) if exercises else []
     tasks = list_exam_tasks(exam, own_ids)
-    skipped: list[Path] = []
+    skipped: list[PurePath] = []
     submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file, on_skip=skipped.append)
     flag_missing_submissions(submissions, skipped, lang)
     learners = grade_class(submissions, options, tasks, lambda done, total: None)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from glob import glob
 from itertools import takewhile
-from pathlib import Path
+from pathlib import Path, PurePath
 from zipfile import ZipInfo
 
 from hasim.course.grading.submitted_files import (
@@ -90,7 +90,9 @@ def find_submissions(
     return [by_name[name] for name in sorted(by_name)]
 
 
-def flag_missing_submissions(submissions: Sequence[LearnerSubmission], skipped: Collection[Path], lang: str) -> None:
+def flag_missing_submissions(
+    submissions: Sequence[LearnerSubmission], skipped: Collection[PurePath], lang: str
+) -> None:
     """Leave the totals of the learners without a file blank, if there is a file that belongs to no learner.
 
     Such a file was either `skipped`, or matches nobody on the roster. Its name proves nothing about its owner.
