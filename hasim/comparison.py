@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import groupby
 from typing import TYPE_CHECKING, Final, Generic
 
 from hasim.i18n import translate
@@ -47,7 +48,7 @@ class Comparison(Generic[ReplayT]):
     primitive : str
         The member of `resource` whose placement the plot shows.
     commands : tuple of str
-        The commands that make the changes.
+        The commands that make the changes, in order. They recur if a later command of yours has undone a change.
     outcomes : tuple of str
         One line for the original and one for the alternative, with the same fields in the same order.
     explanation : str
@@ -89,7 +90,7 @@ class Comparison(Generic[ReplayT]):
     ) -> None:
         self.lang = lang = lang or builder.original.lang
         self.changes = tuple(builder.changes)
-        self.commands = tuple(dict.fromkeys(builder.commands))
+        self.commands = tuple(command for command, _ in groupby(builder.commands))
         self.original, self.alternative = runs = observe_runs(builder)
         self.skips_failures = builder.skips_failures
         is_continued = has_added_downtime(builder.original, self.original)

@@ -185,3 +185,13 @@ def test_sentence_names_the_run_if_it_is_true_of_only_one(own_timeout: int, sent
     session.configure("httpd", failure_timeout=own_timeout)
     session.wait(120)
     assert f". {sentence}: " in session.what_if(failure_timeout=600).explanation
+
+
+def test_listed_commands_make_a_change_that_was_restored() -> None:
+    session = Session("tutorial")
+    typed = session.fork()
+    session.kill("httpd")
+    session.run("node1", "crm configure set httpd.monitor.interval 45s")
+    for command in session.what_if(resource="httpd", monitor_interval=5).commands:
+        assert typed.run("node1", command).exit == 0
+    assert "monitor interval=5s" in typed.run("node1", "crm configure show httpd").stdout
