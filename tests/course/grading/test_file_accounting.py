@@ -144,6 +144,11 @@ def test_short_test_has_columns_but_is_not_in_the_total(capsys: pytest.CaptureFi
     assert feedback.count("not part of the total") == report.count("not part of the total") == 2
 
 
+def test_feedback_on_the_short_test_alone_reports_no_missing_total(capsys: pytest.CaptureFixture[str]) -> None:
+    grade_files({"ann.ipynb": dump_notebook("before/limit")}, capsys, "-o", "grades.csv")
+    assert "no total yet" not in Path("grades-feedback/ann.html").read_text("utf-8")
+
+
 def test_feedback_of_an_absent_learner_names_no_other_file(capsys: pytest.CaptureFixture[str]) -> None:
     Path("roster.txt").write_text("Cy\n", encoding="utf-8")
     _, _, notices = grade_files({"stranger.ipynb": LESSON}, capsys, "--roster", "roster.txt", "-o", "grades.csv")
