@@ -13,7 +13,7 @@ from hasim.session import Session
 from hasim.views.animation import build_headline
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.serialize import serialize_view
-from hasim.views.timeline_series import build_roles
+from hasim.views.timeline_series import build_roles, build_states
 from tests.views.animation.helpers import animate, run_and_settle
 from tests.views.animation.test_fencing import CUT, create_session, list_states
 
@@ -55,6 +55,19 @@ def test_fence_race_warns_only_without_a_delay(delay: int) -> None:
     answer = session.why("node2").summary
     assert "each asked to fence the other" in answer
     assert ("either or both can lose power" in answer) == (delay == 0)
+
+
+def test_fencing_after_a_failed_manual_test_is_no_retry() -> None:
+    session = create_session()
+    session.fault("host-down", host="192.168.0.250")
+    assert session.run("node2", "stonith_admin --reboot node1").exit
+    session.fault("host-up", host="192.168.0.250")
+    session.cleanup()
+    session.run("node1", "pkill -STOP -x corosync")
+    session.wait(120)
+    states = {state for _, state in build_states(session.replay.timeline(), "node1").changes}
+    assert "fenced" in states
+    assert "unfenced" not in states
 
 
 def test_failed_fencing_is_shown_as_retried_and_as_holding_up_recovery() -> None:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
+from hasim.simulator.stack.daemons.pacemakerd import daemon_name
+from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase, FencerState
 from hasim.simulator.stack.world import Simulation
 
 
@@ -20,7 +21,7 @@ def list_current_operations(sim: Simulation, reports: Mapping[str, Mapping[str, 
         corosync = sim.stacks[node].corosync
         if not fencer or not corosync:
             continue
-        for operation in fencer.history():  # Pending operations come first, and then the newest.
+        for operation in _list_history(sim, fencer):  # Pending operations come first, and then the newest.
             target = operation.target
             if operation.action == "on" or target in current:
                 continue
@@ -33,6 +34,13 @@ def list_current_operations(sim: Simulation, reports: Mapping[str, Mapping[str, 
             if not operation.ended or _explains_target_state(sim, operation, states.get(target, "")):
                 current[target] = operation
     return list(current.values())
+
+
+def _list_history(sim: Simulation, fencer: FencerState, target: str = "") -> list[FenceOperation]:
+    """Return a fencer's history without the failed requests of users, such as the test of a healthy node."""
+    controller = daemon_name(sim.dialect, "controld")
+    history = fencer.history(target)
+    return [each for each in history if each.phase is not FencePhase.FAILED or each.client.startswith(controller)]
 
 
 def _explains_target_state(sim: Simulation, operation: FenceOperation, state: str) -> bool:
@@ -62,5 +70,5 @@ def is_retry(sim: Simulation, operation: FenceOperation) -> bool:
     fencer = sim.stacks[operation.owner].fencer
     if fencer is None:
         return False
-    previous = next((each for each in fencer.history(operation.target) if each.ended), None)
+    previous = next((each for each in _list_history(sim, fencer, operation.target) if each.ended), None)
     return previous is not None and previous.phase is FencePhase.FAILED and not _has_rejoined(sim, previous)
