@@ -8,8 +8,11 @@ import pytest
 
 from hasim import Cluster, Session
 from hasim.course import load_task
+from hasim.course.lessons.compiled import LESSONS
+from hasim.course.lessons.demos import build_demo
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.i18n import split_sentences, translate
+from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.sandbox import hide_history
 from tests.support import generate_seeds
 from tests.support.stories import agree, make_story, measure, play
@@ -195,3 +198,10 @@ def test_listed_commands_make_a_change_that_was_restored() -> None:
     for command in session.what_if(resource="httpd", monitor_interval=5).commands:
         assert typed.run("node1", command).exit == 0
     assert "monitor interval=5s" in typed.run("node1", "crm configure show httpd").stdout
+
+
+def test_forming_a_cluster_is_no_earlier_failure() -> None:
+    tables = {name: table for lesson in LESSONS for name, table in lesson.demos.items()}
+    for name, table in tables.items():
+        session, _ = build_demo(table, "en", "crm")
+        assert not AlternativeBuilder(session, [SettingChange("stickiness", 1)]).skips_failures, name

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import combinations, count
+from math import inf
 from typing import Any, Final, Generic, NamedTuple
 
 from hasim.core.cib import Cib
@@ -260,8 +261,11 @@ class AlternativeBuilder(Generic[ReplayT]):
         start.replay.seek(0)
         start._state.hides_setup = False  # The original may itself come from a comparison.
         timeline = start.replay.timeline()
-        was_disturbed = any(row.end is not None for row in timeline.placement + timeline.node_states)
-        return was_disturbed or bool(timeline.fail_counts)
+        # Until the first resource starts, the nodes change their states only because the cluster is forming.
+        first_start = min((row.start for row in timeline.placement), default=inf)
+        has_node_changed = any(row.start > first_start for row in timeline.node_states)
+        has_resource_stopped = any(row.end is not None for row in timeline.placement)
+        return has_node_changed or has_resource_stopped or bool(timeline.fail_counts or timeline.fencings)
 
     @property
     def can_continue(self) -> bool:
