@@ -31,6 +31,7 @@ from hasim.course.grading.autograde import (
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
 from hasim.course.grading.exercise_file import list_exam_ids, list_lessons_beside, load_exercise_file
 from hasim.course.grading.gradebook import LearnerGrades, is_in_total
+from hasim.course.grading.submissions import LESSONS_FOLDER
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons.compiled import Lesson, load_builtin
@@ -196,7 +197,7 @@ def _collect_grades(
     remarks += submission.remarks
     remarks += [f"{session.name}: {grade.remark}" for session, grade in graded.items() if grade.remark]
     # In a learner's own lesson folder, it is normal that most files have nothing to grade.
-    unused = set() if submission.is_workspace and grades else set(submission.unused)
+    unused = set() if submission.is_workspace else set(submission.unused)
     if grades:
         unused.discard(LOG_FILE)  # hasim itself writes the practice log beside the learner's work.
     found = {"grade.no-work": unused, "grade.merged": _find_merged_files(submission)}
@@ -221,6 +222,8 @@ def _account_for_missing_work(learner: LearnerGrades, whole: LearnerSubmission, 
         return replace(learner, remarks=(*learner.remarks, translate("grade.nothing", lang)))
     remarks = learner.remarks
     names = sorted({shorten(session.name) for session in whole.sessions if read_exercise_name(session.text)})
+    if whole.is_workspace and not names:  # Its unused files are not listed.
+        names = [LESSONS_FOLDER]
     if names:
         remarks += (translate(key, lang, files=_format_file_names(names)),)
     return replace(learner, remarks=remarks, has_unread_work=True)

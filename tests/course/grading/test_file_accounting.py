@@ -89,6 +89,14 @@ def test_expected_files_cause_no_notice(capsys: pytest.CaptureFixture[str]) -> N
     assert "hasim: " not in capsys.readouterr().err
 
 
+def test_untouched_lesson_folder_is_named_instead_of_its_files(capsys: pytest.CaptureFixture[str]) -> None:
+    write_class({"ann/hasim-lessons/a.ipynb": LESSON, "bo/hasim-lessons/b.ipynb": BLANK})
+    assert main(["grade", "class/*/hasim-lessons", "--lang", "en"]) == 2
+    errors = capsys.readouterr().err
+    assert "bo: the total is left blank (no homework in hasim-lessons)" in errors
+    assert "b.ipynb" not in errors
+
+
 def grade_files(files: dict[str, str], capsys: pytest.CaptureFixture[str], *options: str) -> tuple[int, str, list[str]]:
     """Return the exit status, the gradebook, and the notices for a class."""
     shutil.rmtree("class", ignore_errors=True)
