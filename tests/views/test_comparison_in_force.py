@@ -205,3 +205,23 @@ def test_forming_a_cluster_is_no_earlier_failure() -> None:
     for name, table in tables.items():
         session, _ = build_demo(table, "en", "crm")
         assert not AlternativeBuilder(session, [SettingChange("stickiness", 1)]).skips_failures, name
+
+
+def play_demo(name: str) -> Session:
+    tables = {key: table for lesson in LESSONS for key, table in lesson.demos.items()}
+    session, rows = build_demo(tables[name], "en", "crm")
+    for row in rows:
+        if row.keys() & {"run", "write", "wait", "settle", "fault"}:
+            session.apply({key: value for key, value in row.items() if key not in ("note", "hide")})
+    return session
+
+
+def test_restart_is_not_said_to_undo_a_property() -> None:
+    comparison = play_demo("10-final-project").what_if(command="crm configure property stonith-action=off")
+    assert not any("systemctl" in note for note in comparison.notes)
+
+
+def test_change_does_not_prolong_the_outage_with_which_a_demo_begins() -> None:
+    comparison = play_demo("17-watchdog").what_if(no_quorum_policy="freeze")
+    before, after = (run.downtime("db")["seconds"][0] for run in (comparison.original, comparison.alternative))
+    assert after == pytest.approx(before, abs=0.2)

@@ -61,6 +61,7 @@ COMMAND: Final = "command"
 """The name of the change whose value is a shell line, which runs as early as it succeeds, and again if it is undone."""
 _CLUSTER_COMMAND: Final = re.compile(r"\s*(crm|pcs) (configure|resource|constraint|property|stonith|node \w+ \w)")
 """The commands that mean the same on every node."""
+_SERVICE_START: Final = re.compile(r"\s*systemctl (re)?start ")
 
 
 class SettingChange(NamedTuple):
@@ -387,7 +388,8 @@ class AlternativeBuilder(Generic[ReplayT]):
         if not self._command or not text:
             return
         if self._has_run_command and _is_undone(self.alternative, self._command.value, start):
-            self.overrides.setdefault(self._command, text)
+            if not _SERVICE_START.match(text):  # Otherwise the cause is another node's CIB, not the user.
+                self.overrides.setdefault(self._command, text)
             self._has_run_command = False
         self._run_pending_command(is_initial=False)
 
