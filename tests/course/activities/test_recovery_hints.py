@@ -181,3 +181,12 @@ def test_power_cut_at_the_switch_is_a_power_loss(action: str) -> None:
     attempt = run_commands("project/power", *commands, "node2# sleep 120")
     assert attempt.check()
     assert "node2 lost power" in attempt.session.downtime("web")["trigger"].tolist()
+
+
+@pytest.mark.slow
+def test_file_server_passes_at_any_point_of_the_monitor_interval() -> None:
+    attempt = load_task("storage/nfs")
+    attempt.solve()
+    for _ in range(3):
+        attempt.session.wait(6)
+        assert attempt.check()
