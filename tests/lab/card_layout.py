@@ -49,7 +49,7 @@ def find_problems(card: Any, function: str = FIND_PROBLEMS) -> list[str]:
 
 def make_wrong_attempt(card: Any, pane: PaneDriver, source: str) -> None:
     if pane.root.count():
-        pane.run("seq 30; false")  # The terminal asks for its full height.
+        pane.run("seq 30; ls missing")  # The terminal asks for its full height.
     elif source.startswith("your_turn"):
         browser.evaluate_in_kernel(card.page, "session.run('node1', 'false').exit, board.controller.refresh()")
         card.locator(".hasim-step-hint").click()

@@ -91,7 +91,7 @@ def follow_lesson(lab_page: LabPage, cells: dict[str, str]) -> None:
             card.locator(".hasim-step-show").click()
         elif name in COMMANDS:
             for line in COMMANDS[name]:
-                type_command(cell, "seq 30; false")
+                type_command(cell, "seq 30; ls missing")
                 card.locator(".hasim-card-verdict > *").wait_for()
                 assert find_problems(card) == []
                 if name == INTERRUPTED_STEP:
