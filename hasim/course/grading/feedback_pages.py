@@ -45,7 +45,7 @@ def detect_language(submission: LearnerSubmission, default: str) -> str:
         # The first line of a session file is its JSON header. A damaged one is skipped.
         with suppress(ValueError, TypeError, KeyError, RecursionError):
             header = json.loads(session.text.lstrip().partition("\n")[0])
-            if header["lang"] in tuple(LANGUAGES):
+            if header["lang"] in LANGUAGES:
                 languages.append(header["lang"])
     return str(mode(languages)) if languages else default
 

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from io import StringIO
 from pathlib import PurePath
+from statistics import fmean
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
@@ -42,13 +43,12 @@ class LearnerGrades:
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
     """Format the gradebook as CSV, with a column for each key of `max_points`. A cell is empty without a grade."""
-    names = list(max_points)
     out = StringIO()
     writer = csv.writer(out, lineterminator="\n")
     trailing_columns = ("total", "maximum", "misconceptions", "same", "remarks")
     trailing_headings = [translate(f"grade.{column}", lang) for column in trailing_columns]
-    writer.writerow([translate("grade.learner", lang), *names, *trailing_headings])
-    rows = [list_counted_grades(learner, names) for learner in learners]
+    writer.writerow([translate("grade.learner", lang), *max_points, *trailing_headings])
+    rows = [list_counted_grades(learner, max_points) for learner in learners]
     similar = defaultdict(list)
     for pair in find_similar_work(grade for row in rows for grade in row.values()):
         similar[pair.learner, pair.task].append(pair.other)
@@ -164,8 +164,8 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     if not paired:
         return ""
     before_scores, after_scores = zip(*paired, strict=True)
-    before = round(100 * sum(before_scores) / len(paired))
-    after = round(100 * sum(after_scores) / len(paired))
+    before = round(100 * fmean(before_scores))
+    after = round(100 * fmean(after_scores))
     return translate("quiz.summary", lang, before=before, after=after, count=len(paired))
 
 
@@ -175,8 +175,7 @@ def _score_test(learner: LearnerGrades, phase: str) -> float | None:
     grades = list_counted_grades(learner, names)
     if len(grades) < len(names):
         return None
-    correct = [grade for grade in grades.values() if grade.done]
-    return len(correct) / len(names)
+    return fmean(grade.done for grade in grades.values())
 
 
 def list_counted_grades(learner: LearnerGrades, tasks: Iterable[str]) -> dict[str, SessionGrade]:

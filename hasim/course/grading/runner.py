@@ -191,10 +191,8 @@ def _collect_grades(
     # The progress of each lesson in which the learner has finished a card.
     started = count_started(submission.done_keys, own_lessons)
 
-    remarks = []
-    if not submission.is_on_roster:
-        remarks.append(translate("grade.not-on-roster", lang))
-    remarks += submission.remarks
+    roster_remarks = [] if submission.is_on_roster else [translate("grade.not-on-roster", lang)]
+    remarks = roster_remarks + submission.remarks
     remarks += [f"{session.name}: {grade.remark}" for session, grade in graded.items() if grade.remark]
     # In a learner's own lesson folder, it is normal that most files have nothing to grade.
     unused = set() if submission.is_workspace else set(submission.unused)
@@ -204,8 +202,8 @@ def _collect_grades(
     files_by_message = {key: sorted(map(shorten, names)) for key, names in found.items() if names}
     remarks += [translate(key, lang, files=_format_file_names(names)) for key, names in files_by_message.items()]
     notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
-    if not (submission.is_on_roster or submission.is_empty):
-        notices += (translate("grade.not-on-roster", lang),)
+    if not submission.is_empty:
+        notices = (*notices, *roster_remarks)
     has_unread_work = bool(submission.remarks)  # These remarks are about files that could not be read.
     return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, has_unread_work, started, notices)
 
