@@ -32,7 +32,7 @@ from hasim.course.grading.gradebook import (
 from hasim.course.grading.report import ClassReport, list_exam_tasks
 from hasim.course.grading.roster import apply_roster, parse_roster
 from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
-from hasim.course.grading.submissions import find_submissions, flag_missing_submissions
+from hasim.course.grading.submissions import find_submissions, flag_missing_submissions, list_omitted_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_text, write_text
@@ -82,7 +82,7 @@ def run(args: Namespace) -> ExitStatus:
     _check_outputs(args.output, report_path, sources)
     own_files = {os.path.abspath(path) for path in (*sources, args.output, report_path) if path}
     skipped = [path for path in skipped if str(path) not in own_files]
-    flag_missing_submissions(submissions, skipped, args.lang)
+    flag_missing_submissions(submissions, skipped + list_omitted_submissions(args.paths), args.lang)
     exam_tasks = list_exam_tasks(args.exam, own)
     with show_progress("Grading") as progress:
         learners = grade_class(submissions, options, exam_tasks, progress)

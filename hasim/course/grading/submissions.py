@@ -90,6 +90,15 @@ def find_submissions(
     return [by_name[name] for name in sorted(by_name)]
 
 
+def list_omitted_submissions(patterns: Sequence[str]) -> list[Path]:
+    """Return the submissions beside the learners' files that were given, such as a zip file beside ``*.ipynb``."""
+    paths = {path for item in patterns for path in _expand_pattern(item)}
+    is_single = len(paths) == 1
+    folders = {path.parent for path in paths if path.is_file() and not _is_class_archive(path, is_only=is_single)}
+    neighbors = [path for folder in folders for path in folder.glob("*") if path not in paths]
+    return [path for path in neighbors if _is_learner_entry(path.name, os.path.isdir(path))]
+
+
 def flag_missing_submissions(
     submissions: Sequence[LearnerSubmission], skipped: Collection[PurePath], lang: str
 ) -> None:

@@ -97,6 +97,16 @@ def test_untouched_lesson_folder_is_named_instead_of_its_files(capsys: pytest.Ca
     assert "b.ipynb" not in errors
 
 
+@pytest.mark.parametrize(("other", "status", "total"), [("bo/work.ipynb", 2, ""), ("notes.txt", 0, "0")])
+def test_submission_that_a_pattern_omits_is_not_zero(
+    other: str, status: int, total: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    write_class({"ann.ipynb": LESSON, "cy.ipynb": LESSON, other: LESSON})
+    Path("roster.txt").write_text("ann\nbo\ncy\n", encoding="utf-8")
+    assert main(["grade", "class/*.ipynb", "--roster", "roster.txt", "--lang", "en"]) == status
+    assert [row["total"] for row in csv.DictReader(capsys.readouterr().out.splitlines())] == ["100", total, "100"]
+
+
 def grade_files(files: dict[str, str], capsys: pytest.CaptureFixture[str], *options: str) -> tuple[int, str, list[str]]:
     """Return the exit status, the gradebook, and the notices for a class."""
     shutil.rmtree("class", ignore_errors=True)
