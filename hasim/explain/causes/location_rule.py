@@ -160,6 +160,8 @@ def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tup
     writers = {get_ping_attribute(leaf): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
     # A ping resource would set the attribute, but does not run on this node.
     if name in writers and _find_ping_resource(cluster, name, node) is None:
+        if node not in writers[name].top.known_on:  # It has not been probed there, and may well be running.
+            return "attribute-unreported", {}
         return "attribute-unwritten", {"writer": writers[name].configured_id}
     # A ping resource sets an attribute that no rule tests, so the names may have been meant to match.
     tested: set[str] = set()

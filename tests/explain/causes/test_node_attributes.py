@@ -85,3 +85,12 @@ def test_check_is_inconclusive_with_an_unknown_attribute(tmp_path: Path, capsys:
     path.write_text("node 1: a\n" + configure("ocf:acme:watcher", "-inf: not_defined ready"), encoding="utf-8")
     assert main(["check", str(path), "--seconds", "0", "--workers", "1"]) != 0
     assert capsys.readouterr().out.startswith("INCONCLUSIVE")
+
+
+@pytest.mark.parametrize("daemon", ["controld", "based", "execd", "attrd"])
+def test_running_ping_is_never_said_to_be_stopped(daemon: str) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"kill -9 $(pidof pacemaker-{daemon})")
+    session.settle()
+    assert session.running()["ping"] == ["node1", "node2"]
+    assert "ping is not running" not in str(session.why("vip"))
