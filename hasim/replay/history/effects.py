@@ -245,7 +245,7 @@ def _find_changes(before: World, step: Step, make_effect: _EffectFactory) -> Ite
 
 
 def _find_node_changes(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
-    """Yield the changes to each node's machine and cluster software, except those that a kill caused."""
+    """Yield the changes to each node's machine and cluster software, except those by a kill or by the cluster."""
     after = step.world
     kills = [record for record in step.records if isinstance(record, records.KillRecord)]
     # The kill of a cluster daemon is recorded without a PID.
@@ -257,12 +257,28 @@ def _find_node_changes(before: World, step: Step, make_effect: _EffectFactory) -
         old, new = before.machines[name], after.machines[name]
         if old is not new and name not in shutting_down:  # A shutdown is reported as a whole.
             for effect in _find_machine_changes(name, old, new, make_effect):
-                is_killed = effect.kind == "service.stopped" and (name, effect.values["service"]) in killed_processes
-                if not is_killed:
+                service = effect.values.get("service")
+                is_killed = effect.kind == "service.stopped" and (name, service) in killed_processes
+                if not is_killed and not (service and _has_cluster_operated(before, step, name, service)):
                     yield effect
         # The exit of a daemon has its own record, and systemd may restart the service.
         if name not in nodes_with_dead_daemon:
             yield from _find_software_changes(before, after, name, make_effect)
+
+
+def _has_cluster_operated(before: World, step: Step, node: str, service: str) -> bool:
+    """Return whether the cluster started or stopped a service on a node while a command, such as a move, waited."""
+    operated = {
+        record.resource
+        for record in step.records
+        if isinstance(record, records.OperationStartRecord) and record.node == node
+    }
+    # The command may have created or deleted the resource.
+    for cib in filter(None, [_read_cib(before, node), _read_cib(step.world, node)]):
+        for primitive in primitive_lookup.list_primitives(cib):
+            if primitive.id in operated and primitive.get("type") in (service, f"{service}.service"):
+                return True
+    return False
 
 
 def _find_software_changes(before: World, after: World, node: str, make_effect: _EffectFactory) -> Iterator[Effect]:

@@ -208,3 +208,23 @@ def test_late_effect_of_a_lost_gateway_is_not_blamed_on_a_recovered_failure() ->
     summary = animate(session, *run_and_settle("pkill -9 httpd")).summary
     assert summary.startswith("default_ping_set")
     assert "website" not in animate(session, *run_and_settle("kill -9 $(pidof pacemaker-based)", "node2")).summary
+
+
+@pytest.mark.parametrize(
+    ("line", "is_by_hand"),
+    [
+        ("pcs node standby node1 --wait", False),
+        ("crm -w resource stop web", False),
+        ("crm -w resource stop web; crm configure delete web", False),
+        ("systemctl stop httpd", True),
+    ],
+)
+def test_stop_of_a_unit_by_the_cluster_is_not_told_as_the_users_action(line: str, is_by_hand: bool) -> None:
+    session = Session("two-servers")
+    for command in ("property stonith-enabled=false", "primitive web systemd:httpd op monitor interval=10"):
+        session.run("node1", f"crm configure {command}")
+    session.settle()
+    assert session.running() == {"web": ["node1"]}
+    summary = animate(session, *run_and_settle(line)).summary
+    assert session.running().get("web") != ["node1"] or is_by_hand
+    assert ("httpd service was stopped" in summary) == is_by_hand
