@@ -170,15 +170,15 @@ def _find_primitives(session: Session, types: Collection[str]) -> set[str]:
 
 
 def has_moved_after_crashes(session: Session, types: list[str]) -> bool:
-    """Return whether a resource of one of the agent types has crashed, reached its threshold, and started elsewhere."""
+    """Return whether a resource of one of the agent types was banned after repeated crashes, and started elsewhere."""
     names = _find_primitives(session, types)
-    crashed_on = set()
+    crashed_on = []
     banned_on = set()
     for record in iter_records(session.history):
         match record:
             case MonitorFailureRecord() if record.resource in names:
-                crashed_on.add(record.node)
-            case BanRecord() if record.resource in names and record.node in crashed_on:
+                crashed_on.append(record.node)
+            case BanRecord() if record.resource in names and crashed_on.count(record.node) > 1:
                 banned_on.add(record.node)
             case OperationRecord(operation="start", failed=False) if record.resource in names:
                 is_banned_elsewhere = bool(banned_on - {record.node})

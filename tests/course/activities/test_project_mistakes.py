@@ -227,3 +227,12 @@ def test_missing_quorum_is_not_blamed_on_the_fence_device() -> None:
     assert "`two_node: 1`" in feedback
     assert "device's settings" not in feedback
     assert "Delay the fencing" not in feedback
+
+
+def test_one_crash_does_not_count_as_repeated_crashes() -> None:
+    task, start = load_step("project/kill", "pcs"), build_until("pcs", STEPS.index("kill"))
+    set_threshold = "pcs resource meta httpd migration-threshold="
+    session = apply(start, task, (set_threshold + "1", KILL, set_threshold + "2"))
+    assert not task.evaluate(hide_history(session, len(start.history)))
+    session = apply(session, task, ("@node1 pkill -9 httpd",) * 2)
+    assert task.evaluate(hide_history(session, len(start.history)))
