@@ -23,13 +23,13 @@ MISTAKES = {
 
 
 @cache
-def replay_until(cell_id: str) -> Session:
-    """Return the cluster just before the commands of a cell."""
+def replay_until(cell_id: str, key: str = "run") -> Session:
+    """Return the cluster just before the first input of a cell that has a key, by default a command."""
     cells = parse_cells(get_builtin_path("08-fencing", "crm").read_text(encoding="utf-8"))
     session = Session._from_header(cells[0].header)
     for cell in cells:
         for data in cell.inputs:
-            if cell.id == cell_id and "run" in data:
+            if cell.id == cell_id and key in data:
                 return session
             session.apply(data)
     raise KeyError(cell_id)
@@ -61,3 +61,17 @@ def test_node2_wins_the_race_by_less_than_a_second() -> None:
     race = replay_until("delay").events().query("kind in ['fencing', 'fenced']").tail(3)
     assert list(race["node"] + " " + race["kind"]) == ["node1 fencing", "node2 fencing", "node1 fenced"]
     assert race["time"].iloc[1] - race["time"].iloc[0] < 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("node", ["node1", "node2"])
+def test_race_counts_only_after_a_pulled_cable_is_back(node: str) -> None:
+    session = replay_until("race-cut", "fault").fork()
+    since = len(session.history)
+    faults = [{"fault": "unplug", "node": node}, {"fault": "plug", "node": node}]
+    verdicts = []
+    for fault in (*faults, {"fault": "cut", "between": ["node1", "node2"]}):
+        session.apply(fault)
+        session.wait(300)
+        verdicts.append(load_step("fencing/race").evaluate_since(session, since).done)
+    assert verdicts == [False, False, True]
