@@ -15,6 +15,7 @@ SCRIPTS = [
     "if (exit 3); then :; else echo $?; fi",
     "(exit 4); case x in x) echo $?;; esac; false; case x in x) ;; esac; echo $?; false; if false; then :; fi; echo $?",
     "f() { (exit 7); return; }; f; echo $?; x=$(exit 5); echo $?; g() { local y=$(exit 5); echo $?; }; g",
+    "false || return 1\necho after $?",
     # set -e and set -u
     "set -e; f() { false; echo in; }; f && echo a; f || echo b; ! f; ! true; echo c; f; echo not reached",
     "set -e; if true; then false && true; fi; { false && true; }; echo alive; (false); echo not reached",
@@ -108,3 +109,8 @@ def test_carriage_return_in_shebang_causes_bad_interpreter_error() -> None:
     result = run_shell(in_folder({"script": "#!/bin/sh\r\necho hello\r\n"}), "chmod +x script; ./script")
     assert result.exit == 126
     assert "/bin/sh^M: bad interpreter" in result.stderr
+
+
+def test_return_outside_a_function_ends_sh_but_not_bash() -> None:
+    assert simulate("#!/bin/sh\nreturn 1\necho after\n") == ("", 2)
+    assert simulate("#!/bin/bash\nreturn 1\necho after\n") == ("after\n", 0)

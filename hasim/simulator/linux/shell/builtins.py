@@ -170,7 +170,10 @@ def _count(arguments: list[str], default: int) -> int:
 @builtin("return")
 def _return(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if not shell.saved and not shell.sourced:
-        return _report_error(shell, streams, "return: can only `return' from a function or sourced script", 2)
+        status = _report_error(shell, streams, "return: can only `return' from a function or sourced script", 2)
+        if shell.state.is_posix:  # The failure of a special builtin ends `sh`.
+            raise ShellExit(status)
+        return status
     raise FunctionReturn(_count(arguments, shell.state.status) & 255)
 
 
