@@ -486,6 +486,8 @@ class ComparisonWriter:
         builder = self._builder
         if builder.skips_failures:  # A reason would seem to cover the failures that were not repeated.
             return ""
+        if self.after.is_healthy and not self.before.is_healthy:  # The change matters, through another resource.
+            return ""
         changes_preference = any(change.name == "preferred_node" for change in builder.changes)
         if not builder.actions and not changes_preference:  # Nothing happened that could have tested the change.
             return self._translate("no_actions")

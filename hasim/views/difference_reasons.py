@@ -23,6 +23,7 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline
 from hasim.replay.replay import Replay
+from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
@@ -225,7 +226,10 @@ def describe_setting(
             return _describe_quorum(session, lang, is_policy_changed=change.name == "no_quorum_policy")
         case "preferred_node" if start is not None and session.running().get(resource) == [change.value]:
             # It has ended up there without the preference too, so explain only where it ran initially.
-            text, reason = _explain_omission(Branch(session, None, start), omitted=None, resource=resource, lang=lang)
+            branch = Branch(session, None, start)
+            if not find_running(branch.world).get(resource):  # It was created or started only later.
+                return ""
+            text, reason = _explain_omission(branch, omitted=None, resource=resource, lang=lang)
             return join_sentences([text + translate("sentence.end", lang), reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in timeline.cloned:
             return _describe_placement_setting(session, timeline, change, resource, lang)

@@ -10,7 +10,7 @@ from hasim import Cluster, Session
 from hasim.i18n import split_sentences, translate
 from hasim.i18n.display import format_duration
 from tests.support import generate_seeds
-from tests.support.lesson_cards import list_cards
+from tests.support.lesson_cards import list_cards, list_scenes
 from tests.support.stories import SETTINGS, agree, make_story, measure, play
 
 pytestmark = pytest.mark.slow
@@ -488,3 +488,10 @@ def test_added_node_has_its_side_of_a_cut_link_named() -> None:
     comparison = cluster.what_if(node_count=3)
     assert comparison.notes == ("The added node3 is on node2's side of the network partition.",)
     assert [comparison.alternative.has_quorum(node) for node in cluster.nodes] == [False, True]
+
+
+@pytest.mark.parametrize("node", ["node1", "node2"])
+def test_resource_that_was_created_later_is_not_said_to_stay_down(node: str) -> None:
+    for scene in list_scenes("22-centos7-walkthrough"):
+        if scene.session.running().get("httpd"):
+            assert "stays down" not in scene.session.what_if(preferred_node=node).explanation, scene.name
