@@ -35,7 +35,7 @@ from hasim.simulator.linux.shell.inspection import split_line
 from hasim.simulator.linux.shell.typed_lines import format_paste_hint
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
-from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, run_line
+from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, has_lost_connection, run_line
 
 MAX_REFUSALS = 5
 """The number of refused commands to examine, counted from the newest."""
@@ -346,7 +346,7 @@ def _summarize_error(command: PastCommand, lang: str) -> str:
 def _was_refused(command: PastCommand) -> bool:
     """Return whether a command failed with an error message, even if its exit status hides that."""
     result = command.result
-    if not result.stderr.strip() or result.exit == INTERRUPTED:
+    if not result.stderr.strip() or result.exit == INTERRUPTED or has_lost_connection(result):
         return False
     if result.exit or _MISSING_MEMBER.search(result.stderr):
         return True

@@ -48,6 +48,7 @@ from hasim.replay.log.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
 from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
+from hasim.simulator.tools.runtime.shell_runner import has_lost_connection
 
 TRIAL_DELAY_SECONDS: Final = 1.0
 """The time after an attempt at which the solution is tried on a copy, so that the trial does not delay the Board."""
@@ -169,7 +170,7 @@ def _is_meant_to_change(step: Step) -> bool:
 def _has_failed(step: Step) -> bool:
     """Return whether a command has failed. A query may answer with its exit status, as a fence agent does for "off"."""
     is_query_result = step.result.stdout and not step.result.stderr
-    return step.result.exit != 0 and not is_query_result
+    return step.result.exit != 0 and not is_query_result and not has_lost_connection(step.result)
 
 
 def _describe_failure(attempts: list[Step], lang: str) -> str:

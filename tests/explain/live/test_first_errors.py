@@ -74,3 +74,12 @@ def test_package_is_offered_even_if_its_server_needs_more() -> None:
     session = Session("two-servers", os="el7")
     type_lines(session, NO_FENCING, "pcs resource create app mysql")
     assert session.remedies("app")[0].pcs[0] == "yum install -y mariadb-server"
+
+
+@pytest.mark.parametrize("line", ["stonith_admin --reboot node1", "pcs stonith fence node1", "reboot -f"])
+def test_command_that_takes_down_its_own_node_is_not_called_failed(line: str) -> None:
+    session = Session("tutorial")
+    session.configure(fencing=True)
+    assert "closed by remote host" in session.run("node1", line).stderr
+    session.settle()
+    assert "refused" not in [finding.situation for finding in session.diagnose()]

@@ -217,6 +217,11 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
     return "".join(screen)
 
 
+def has_lost_connection(result: CommandResult) -> bool:
+    """Return whether a machine went down under a command, which may be what the command was meant to do."""
+    return "closed by remote host" in result.stderr
+
+
 def format_connection_lost(host: str) -> str:
     """Return what ssh prints when the machine goes down."""
     return f"Connection to {host} closed by remote host.\nConnection to {host} closed.\n"
