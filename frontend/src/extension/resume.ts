@@ -130,8 +130,9 @@ export class Resumer {
       for (const cell of boardCells) {
         if (isData(cell)) await flow.open(cell, { hasim_resuming: true });
         else connection.call("reopen_board", cell.model.id);
+        // Without the set-up, a later cell would only replace its saved card with an error.
+        if (isData(cell) && hasFailed(cell)) return false;
       }
-      if (boardCells.filter(isData).some(hasFailed)) return false;
     }
     const repeated = await this.repeatInterrupted(isData);
     await this.reopenCard((cell) => cell !== repeated && isData(cell), isKernelOutdated ? {} : report.copies);
@@ -197,5 +198,8 @@ export class Resumer {
 }
 
 function hasFailed({ model }: Cell): boolean {
-  return !!model && isCodeCell(model) && model.outputs.toJSON().some((output) => output.output_type === "error");
+  if (!model || !isCodeCell(model)) return false;
+  // IPython prints a UsageError, such as that for a missing lesson file, as plain text.
+  const outputs = model.outputs.toJSON();
+  return outputs.some(({ output_type, text }) => output_type === "error" || String(text).startsWith("UsageError:"));
 }

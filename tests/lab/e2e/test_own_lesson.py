@@ -1,6 +1,7 @@
 """A browser test of an instructor's lesson, from ``hasim new`` to ``hasim grade``."""
 
 import csv
+import shutil
 
 import pytest
 
@@ -41,3 +42,14 @@ def test_template_runs_as_a_lesson_and_is_graded(lab_page: LabPage, capsys: pyte
     assert main(["grade", str(lab_page.path), "--exercises", str(source)]) == 0
     (row,) = csv.DictReader(capsys.readouterr().out.splitlines())
     assert row["week-3/move"] == "100"
+
+    # A copy without the lesson's other files names the missing one, and keeps the saved cards.
+    copy = server.folder / "own-lesson-copy" / "week-3.ipynb"
+    copy.parent.mkdir()
+    shutil.copy(lab_page.path, copy)
+    browser.open_notebook(page, server, "own-lesson-copy/week-3.ipynb")
+    notebook = page.locator(".jp-NotebookPanel:not(.lm-mod-hidden)")
+    notebook.locator("[data-hasim-cell=setup]", has_text="week-3.lesson.json").wait_for(state="attached")
+    page.wait_for_timeout(2000)  # Nothing signals that no further cell is opened.
+    assert "Traceback" not in notebook.text_content()
+    assert notebook.locator("[data-hasim-cell=exercise] .hasim-card").count()
