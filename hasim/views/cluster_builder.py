@@ -208,6 +208,9 @@ def _collect_machines(
         machine = world.machines[name]
         corosync = world.stacks[name].corosync
         node = _collect_node(name, str(machine.power), reports, kinds.get(name, ""))
+        launcher = world.stacks[name].launcher
+        if node.state == "stopped" and launcher and not launcher.stopping:  # It has no CIB to report from yet.
+            node = replace(node, state="pending")
         # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
         if node.quorate is False and corosync and corosync.quorate:
             node = replace(node, quorate=True)
@@ -232,7 +235,8 @@ def _collect_node(name: str, power: str, reports: Mapping[str, cluster_status.Cl
         own_report = reports[name]
         own_state = own_report.nodes.get(name, "offline")
         # Until a starting node has a DC, its own CIB has no status and lists every node as UNCLEAN.
-        if own_state == "unclean" and not own_report.dc and reported_state != "unclean":
+        is_lost = first_report.dc and reported_state == "unclean"
+        if own_state == "unclean" and not own_report.dc and not is_lost:
             own_state = "pending"
         return NodeView(name, own_state, dc=own_report.dc == name, quorate=own_report.quorate)
 

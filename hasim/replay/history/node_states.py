@@ -88,6 +88,8 @@ class NodeStateReader:
             witnesses = [name] if name in cibs else []
             if name not in cibs or not cibs[name].root.get("dc-uuid"):
                 witnesses.append(viewpoint.node)
+            if name in cibs and not cibs[witnesses[-1]].root.get("dc-uuid"):
+                continue  # No DC has judged the node yet.
             if sim.machines[name].on and all(reports[each].get(name) == "unclean" for each in witnesses):
                 states[name] = "unclean"
         for operation in list_current_operations(sim, reports):

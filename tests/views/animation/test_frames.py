@@ -141,7 +141,7 @@ def test_read_only_command_gives_single_frame() -> None:
         (run_and_settle("crm configure property maintenance-mode=true"), "Maintenance mode was enabled"),
         (run_and_settle("crm configure primitive extra Dummy"), "extra was created. extra started on"),
         (run_and_settle("crm resource stop httpd"), "httpd was disabled. httpd is stopped"),
-        (run_and_settle("systemctl stop pacemaker"), "Cluster services were stopped on node1"),
+        (run_and_settle("systemctl stop pacemaker"), "Pacemaker was stopped on node1"),
         (run_and_settle("reboot"), "node1 was rebooted"),
         (
             run_and_settle("kill -9 $(pidof pacemaker-controld)"),
@@ -189,3 +189,16 @@ def test_reported_downtime_is_visible_in_frames() -> None:
         )
         if "downtime" in animation.summary:
             assert not all(frame.to_json("en")["client"]["served"] for frame in animation.frames)
+
+
+def test_starting_node_is_shown_as_joining() -> None:
+    session = Session("two-servers")
+    for node in session.nodes:
+        animate(session, *run_and_settle("systemctl stop pacemaker corosync; rm /var/lib/pacemaker/cib/*", node))
+    start = session.time
+    animation = animate(session, *run_and_settle("systemctl start pacemaker; ssh node2 systemctl start pacemaker"))
+    states = [frame.view.nodes[0].state for frame in animation.frames]
+    assert "pending" in states
+    assert "unclean" not in states
+    rows = session.replay.timeline().fencing_states
+    assert not [row for row in rows if row.start >= start and row.node == "node1"]
