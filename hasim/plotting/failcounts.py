@@ -145,10 +145,14 @@ def plot_failcounts(
 def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: float) -> None:
     """Give each column a tick, whose label has as many words as the current width allows."""
     set_column_limits(ax, len(labels) - count_fitting([labels], width - margin), len(labels), width, margin)
+    planned = measure_words(labels)
 
     def format_tick(x: float, _: object) -> str:
         left, right = ax.get_xlim()
         column = get_size_in_ems(ax)[0] / (right - left)
+        # The layout engine's last small adjustment must not add a line for which it has left no room.
+        if 0.98 * planned < column < planned:
+            column = planned
         is_step = x == round(x) and 1 <= x <= len(labels)
         return "\n".join(format_column(labels[round(x) - 1], column)) if is_step else ""
 

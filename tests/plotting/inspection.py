@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import warnings
 from collections.abc import Iterator
 from itertools import combinations
@@ -90,14 +91,16 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
     has_count = any(str(patch.get_gid()).startswith("failcount:") for patch in ax.patches)
     if has_count and {translate("plot.fail_count", lang), translate("plot.at_threshold", lang)}.isdisjoint(key):
         yield "the fail counts have no label"
+    # The actions that share a column are listed in the key, which may take up to three more lines.
+    shared = [text for text in ax.texts if text.get_gid() == "verb" and re.search("[,、] ?\\D", text.get_text())]
     columns = read_columns(ax)
     for first_line, *_ in columns:
         is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.
-        could_widen = first_line == OTHER_SYMBOL and len(columns) > 1  # A single column is as wide as it can be.
+        could_widen = first_line == OTHER_SYMBOL and len(columns) > 1 and not shared  # One column cannot widen.
         if could_widen or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):
             yield f"the symbol {first_line} has no word"
     lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
-    if len(lines) > 3:
+    if len(lines) > (6 if shared else 3):
         yield f"the key has {len(lines)} lines"
     gids = {text.get_gid() for text in ax.texts}
     if "duration" in gids and "total" not in gids:
