@@ -30,7 +30,7 @@ from hasim.session import CommandResult, Session, SessionError, Step
 from hasim.simulator.stack import Simulation
 from hasim.simulator.stack.settle import is_busy
 from hasim.simulator.stack.status.event_text import describe_record
-from hasim.simulator.stack.status.records import CleanupRecord
+from hasim.simulator.stack.status.records import CleanupRecord, FailCountRecord
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW, get_verb
 from hasim.views.labels import format_sides
 
@@ -180,7 +180,9 @@ class BoardController(ObservableBoardState):
 
         def clean_up() -> None:
             self.session.cleanup(resource, node, settle=False, tools=self.tools)
-            if not any(isinstance(record, CleanupRecord) for record in self.session.history[-1].records):
+            # An unmanaged resource keeps its history, and loses only its fail count.
+            records = self.session.history[-1].records
+            if not any(isinstance(record, CleanupRecord | FailCountRecord) for record in records):
                 key = "board.cleanup.nothing" if resource else "board.cleanup.nothing.all"
                 self.outcome.reply = translate(key, self.lang, resource=resource)
 

@@ -127,6 +127,8 @@ def describe_futile_click(narrative: Narrative, lang: str) -> str:
     world = narrative.steps[-1].world
     if not name or narrative.claims or find_running(world) != find_running(narrative.before):
         return ""
+    if any(record.kind == "fail-count" for step in narrative.steps for record in step.records):
+        return ""  # The cleanup of an unmanaged resource changes only its fail count.
     if name in world.machines and not world.machines[name].on:
         reason = translate("caption.futile.off", lang, node=name)
     elif click.get("host"):

@@ -1,5 +1,7 @@
 """Tests for the context menu items of the diagram."""
 
+import re
+
 import pytest
 
 from hasim.i18n import LANGUAGES
@@ -57,6 +59,18 @@ def test_resource_menu_offers_unmove_only_after_move(board: Board) -> None:
     assert "unmove" in keys(board, "resource:httpd@node2")
     board.view.run_menu_item("resource:httpd@node2", "unmove")
     assert "unmove" not in keys(board, "resource:httpd@node2")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["crm resource unmanage httpd", "crm maintenance on", "true"])
+def test_cleanup_says_that_it_found_nothing_only_if_no_fail_count_fell(board: Board, command: str) -> None:
+    board.kill("httpd")
+    board.session.run("node1", command)
+    board.cleanup("httpd")
+    assert board.session.fail_count("httpd", "node1") == 0
+    assert not re.search("no recorded failures|Nothing changed", board.caption)
+    board.cleanup("httpd")
+    assert "no recorded failures" in board.caption
 
 
 @pytest.mark.slow
