@@ -263,9 +263,14 @@ class ExercisePanel:
 
     def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
         """Return the saved result and its observations. A failure is discarded if the inputs have changed since."""
-        saved = self.session.replay.header.get(RESULT_KEY, {})
+        header = self.session.replay.header
+        saved = header.get(RESULT_KEY, {})
         result = parse_result(saved)
-        if result is None or result.done or isinstance(self.exercise, Question):
+        if result is None or isinstance(self.exercise, Question):
+            return result, []
+        if saved.get(REVISION_KEY, header.get(REVISION_KEY)) not in (None, self.exercise.setup.revision):
+            return None, []  # The goals have changed since the check. The record still has an earlier pass.
+        if result.done:
             return result, []
         # A failed task is saved with observations (one text per goal) and a hash of its inputs.
         observations = saved.get("observations")
@@ -369,7 +374,7 @@ class ExercisePanel:
         if not self._has_own_board:  # The lesson's session lacks the exercise's revision.
             for key, value in self.exercise.setup.stamp.items():
                 self.session.replay.set_metadata(key, value)
-        saved = serialize_result(result)
+        saved = serialize_result(result) | {REVISION_KEY: self.exercise.setup.revision}
         if not result and isinstance(self.exercise, Task):
             # The hash later shows whether this failure still describes the cluster.
             saved |= {"inputs": hash_attempts(self.session), "observations": self._observations}

@@ -445,6 +445,23 @@ def test_work_survives_revised_setup(folder: Path, monkeypatch: pytest.MonkeyPat
     assert translate("exercise.passed", "en") in again.card.html
 
 
+def test_result_is_shown_only_for_the_goals_that_were_checked(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(autosave, "get_cell_id", lambda: "exercise")
+    name = "failover/bring-back"
+    panel = cell(name)
+    for entry in list_solution(name):
+        panel.session.apply(entry)
+    assert panel.check()
+    assert cell(name).result
+    revise_activity(name, goals={"property": {"batch-limit": 5}})
+    again = cell(name)
+    assert not again.result
+    assert grade_session("", again.session.dumps()).points == 100
+    again.session.run("node1", "crm configure property batch-limit=5")
+    assert again.check()
+    assert cell(name).result
+
+
 def test_first_answer_stays_with_its_revision(folder: Path) -> None:
     name = "failover/one-more"
     panel = cell(name)
