@@ -115,7 +115,7 @@ def test_resource_stays_visible_after_cluster_services_stop() -> None:
     animate(session, *run_and_settle("crm configure property maintenance-mode=true"))
     animation = animate(session, *({"at": node, "run": STOP} for node in session.nodes))
     assert _locate_resources(animation.frames[-1].view)["httpd"] == {"node1"}
-    assert animation.summary == "Cluster services were stopped on node1 and node2."
+    assert animation.summary == "Pacemaker was stopped on node1 and node2."
 
 
 def test_restarted_daemon_is_not_reported_as_stopped() -> None:
