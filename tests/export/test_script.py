@@ -304,3 +304,19 @@ property {name}=true
 primitive web ocf:pacemaker:Dummy
 primitive spare ocf:pacemaker:Dummy meta target-role=Stopped"""
     assert find_idle_primitives(parse_config(text).cib, 0) == {"spare"}
+
+
+@pytest.mark.parametrize(("delay", "priority", "has_fixed_delay"), [("10s", 1, False), ("10s", 0, True), (0, 1, True)])
+def test_fixed_delay_never_cancels_the_priority_delay(delay: object, priority: int, has_fixed_delay: bool) -> None:
+    commands = f"pcs property set priority-fencing-delay={delay}", f"pcs resource defaults update priority={priority}"
+    _, script = export_changed("pcs", *commands)
+    device = re.search(r"(?s)create hypervisor fence_virsh .*?op monitor", script.text)
+    assert device
+    assert ("pcmk_delay_base" in device[0]) == has_fixed_delay
+
+
+def test_package_on_one_node_is_not_listed_as_changed_files() -> None:
+    session, script = export_changed("pcs", "dnf install -y lvm2 nfs-utils sbd")
+    first, second = (machine.packages.keys() for machine in session.world.machines.values())
+    assert first != second
+    assert script.omissions == export_changed("pcs")[1].omissions

@@ -76,7 +76,7 @@ class ConfigurationChanges:
         self.services.commands = self._translate(empty, services)
         self.devices.commands = self._translate(empty, devices)
         self.properties = ConfigurationPart(self._translate(without_properties, cib))
-        device = _build_virsh_device(nodes, "hypervisor" if cib.by_id("hypervisor") is None else "virsh-hypervisor")
+        device = _build_virsh_device(nodes, cib)
         self.virsh = ConfigurationPart(self._translate(empty, empty.with_section(empty.resources.with_child(device))))
         self.virsh.primitives.append(device.id)
 
@@ -191,8 +191,9 @@ def _list_references(element: Element) -> set[str]:
     return members | {value for name in ("rsc", "with-rsc", "first", "then") if (value := element.get(name))}
 
 
-def _build_virsh_device(nodes: tuple[str, ...], name: str) -> Element:
-    """Return a fence_virsh device with which the first node wins a fence race."""
+def _build_virsh_device(nodes: tuple[str, ...], cib: Cib) -> Element:
+    """Return a fence_virsh device with which the first node wins a fence race, unless priorities decide it."""
+    name = "hypervisor" if cib.by_id("hypervisor") is None else "virsh-hypervisor"
     parameters = {
         "ip": refer_to("HYPERVISOR"),
         "username": "root",
@@ -200,6 +201,9 @@ def _build_virsh_device(nodes: tuple[str, ...], name: str) -> Element:
         "pcmk_host_map": ";".join(f"{node}:{refer_to(f'NODE{n}_DOMAIN')}" for n, node in enumerate(nodes, 1)),
         "pcmk_delay_base": ";".join(f"{node}:{_VIRSH_DELAY if node == nodes[0] else '0s'}" for node in nodes),
     }
+    options = {element.get("name") for element in cib.configuration.walk() if element.get("value") != "0"}
+    if options >= {"priority", "priority-fencing-delay"}:  # A fixed delay would be added to it, and could cancel it.
+        del parameters["pcmk_delay_base"]
     prefix = f"{name}-instance_attributes"
     pairs = (Element("nvpair", {"id": f"{prefix}-{key}", "name": key, "value": parameters[key]}) for key in parameters)
     monitor = Element("op", {"id": f"{name}-monitor-60s", "name": "monitor", "interval": "60s"})

@@ -56,12 +56,15 @@ class HostChanges:
         added = {name for machine in machines for name in machine.packages.keys() - new[machine.name].packages.keys()}
         catalog = {package.name: package for package in get_catalog(first.dialect, first.os)}
         self._packages: list[Package] = [catalog[name] for name in sorted(added & catalog.keys())]
-        self._installed = {machine.name: self._install(new[machine.name]) for machine in machines}
+        self._installed = {machine.name: self._install(machine) for machine in machines}
 
     def _install(self, machine: Machine) -> Machine:
+        """Return a new server with the packages of a machine. Those of other nodes would look like deleted files."""
+        server = self._new[machine.name]
         for package in self._packages:
-            machine = add_package(machine, package)
-        return machine
+            if package.name in machine.packages:
+                server = add_package(server, package)
+        return server
 
     def list_packages(self, required: Sequence[str]) -> list[str]:
         """Return the required packages, followed by the added ones that are not dependencies."""
