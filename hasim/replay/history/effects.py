@@ -635,7 +635,7 @@ def _describe_change(change: changes.Change, after: Cib, make_effect: _EffectFac
             return _describe_constraint(element, make_effect, is_added=True)
         case changes.OperationChange(resource, old, new) if new is not None:
             # An operation was added or edited. A removed one gets the generic effect below.
-            return _describe_operation(resource, old, new, make_effect)
+            return _describe_operation(resource, old, new, after, make_effect)
         case changes.ConstraintClearing(resource):
             return make_effect("cleared", resources=(resource,))
         case changes.ObjectCreation("nodes") | changes.ObjectDeletion("nodes"):
@@ -643,14 +643,18 @@ def _describe_change(change: changes.Change, after: Cib, make_effect: _EffectFac
     return make_effect("changed")
 
 
-def _describe_operation(resource: str, old: Element | None, new: Element, make_effect: _EffectFactory) -> Effect:
+def _describe_operation(
+    resource: str, old: Element | None, new: Element, after: Cib, make_effect: _EffectFactory
+) -> Effect:
     """Return the effect of a changed operation. It has details only for a single changed option or a new monitor."""
     edited: dict[str, str | None] = {}
     if old is not None:
         edited = dict(new.attributes.items() - old.attributes.items())
         edited.pop("id", None)
     elif new.get("name") == "monitor":  # A monitor with another interval also counts as a new one.
-        edited = {"interval": new.get("interval")}
+        names = [element.get("name") for element in (after.by_id(resource) or new).walk()]
+        if names.count("monitor") == 1:  # Otherwise, the earlier monitor still runs at its own interval.
+            edited = {"interval": new.get("interval")}
     if len(edited) != 1:
         return make_effect("changed")
     name, value = edited.popitem()

@@ -228,3 +228,12 @@ def test_stop_of_a_unit_by_the_cluster_is_not_told_as_the_users_action(line: str
     summary = animate(session, *run_and_settle(line)).summary
     assert session.running().get("web") != ["node1"] or is_by_hand
     assert ("httpd service was stopped" in summary) == is_by_hand
+
+
+@pytest.mark.parametrize(
+    ("line", "is_replaced"),
+    [("crm configure monitor httpd 7s", False), ("pcs resource update httpd op monitor interval=7s", True)],
+)
+def test_second_monitor_is_not_told_as_a_changed_interval(line: str, is_replaced: bool) -> None:
+    summary = animate(Session("tutorial"), *run_and_settle(line)).summary
+    assert ("interval of httpd was set" in summary) == is_replaced
