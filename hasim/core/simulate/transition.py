@@ -127,7 +127,7 @@ class _TransitionSimulator:
 
     def _execute(self, action: GraphAction) -> bool:
         """Execute any action, and return whether it succeeded."""
-        if action.kind == "pseudo_event" or action.kind == "crm_event":
+        if action.kind in ("pseudo_event", "crm_event"):
             if action.operation == "stonith" and action.kind == "crm_event":
                 self._fence(action)
             self.steps.append(SimulatedAction(action))

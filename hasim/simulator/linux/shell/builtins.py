@@ -103,7 +103,7 @@ def _declare_variable(shell: ShellInterpreter, verb: str, letters: str, argument
 @builtin("unset")
 def _unset(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     for name in arguments[1:]:
-        if name == "-f" or name == "-v":
+        if name in ("-f", "-v"):
             continue
         if "[" in name:
             raise UnsupportedSyntaxError("unsetting single elements of arrays")

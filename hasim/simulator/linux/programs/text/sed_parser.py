@@ -135,7 +135,7 @@ class _Reader:
         if char == "$":
             self.place += 1
             return SedAddress(last=True)
-        if char == "/" or char == "\\":
+        if char in ("/", "\\"):
             self.place += 1
             delimiter = char
             if char == "\\":
