@@ -222,7 +222,7 @@ def test_names_lose_what_they_share() -> None:
 
 def test_stopped_cluster_services_differ_from_power_failure() -> None:
     ax = plot_placement(ClusterView((NodeView("a", "stopped"), NodeView("b", "off"))))
-    assert (read_notes(ax, "a"), read_notes(ax, "b")) == ("Pacemaker stopped", "powered off")
+    assert (read_notes(ax, "a"), read_notes(ax, "b")) == ("Pacemaker not running", "powered off")
 
 
 @pytest.mark.slow

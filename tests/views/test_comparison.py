@@ -495,3 +495,10 @@ def test_resource_that_was_created_later_is_not_said_to_stay_down(node: str) -> 
     for scene in list_scenes("22-centos7-walkthrough"):
         if scene.session.running().get("httpd"):
             assert "stays down" not in scene.session.what_if(preferred_node=node).explanation, scene.name
+
+
+@pytest.mark.parametrize("demo", ["06-failure-handling", "09-maintenance", "13-network-monitoring", "14-your-cluster"])
+def test_nothing_favors_a_failback_in_the_demos_that_say_so(demo: str) -> None:
+    for scene in list_scenes(demo):
+        comparison = scene.session.what_if(stickiness=0)
+        assert comparison.original.running() == comparison.alternative.running(), scene.name
