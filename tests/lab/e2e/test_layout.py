@@ -67,6 +67,7 @@ def test_panels_can_be_opened_and_closed_by_keyboard(lab_page: LabPage) -> None:
     lab_page.wait_for_resource("httpd", "node2")
     keys.press("Shift+Enter")
     page.wait_for_selector(".jp-Notebook:focus-within")
+    keys.press("Tab")  # Until the user navigates, Enter belongs to the typed command and presses no button.
     page.press(".hasim-action-terminal[aria-pressed=true]", "Enter")
     page.press(".hasim-caption:not([inert]) .hasim-why-link", "Enter")
     page.wait_for_selector(".hasim-page-why:focus")
