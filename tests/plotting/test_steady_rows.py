@@ -29,7 +29,7 @@ DIAGRAM_STATES = {
     "online": {"online", "pending"},
     "offline": {"offline", "booting", "stopped", "pending"},
     "maintenance": {"maintenance", "online", "standby"},  # The diagram shows maintenance-mode above the nodes.
-    "split": {"online", "standby", "maintenance"},  # The diagram shows the partitions around the nodes.
+    "split": {"online", "pending", "standby", "maintenance"},  # The diagram shows the partitions around the nodes.
 }
 """The states of the diagram that a lane's state stands for, if they are not the same."""
 SWITCH = "192.168.0.250"
