@@ -18,7 +18,7 @@ from hasim.explain.cause import Cause
 from hasim.explain.mistakes.resources import get_ping_attribute
 from hasim.explain.remedies import changes, cib_edits
 from hasim.explain.remedies.candidates import list_lineage_ids
-from hasim.explain.runtime_facts import RuntimeFacts
+from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.what_if import CibEdit
 from hasim.simulator.stack.agents.node_attributes import (
     BUILT_IN_ATTRIBUTES,
@@ -101,7 +101,7 @@ def _blame_unset_attribute(
     """
     if name in facts.unknown_attributes:
         return blame_unknown_attribute(name, constraint.id, node, edit, facts)
-    key, details = _diagnose_unset_attribute(cluster, name, node)
+    key, details = _diagnose_unset_attribute(cluster, name, node, facts)
     # The attribute may be set on the node without having reached this CIB.
     is_apart = facts.missing_nodes.get(node.name) in ("network", "joining")
     is_writer_running = key == "attribute-unwritten" and node.name in facts.running.get(details["writer"], ())
@@ -155,12 +155,15 @@ def _find_misordered_limit(rule: Element | None, name: str, value: str) -> str:
     return ""
 
 
-def _diagnose_unset_attribute(cluster: WorkingSet, name: str, node: Node) -> tuple[str, dict[str, str]]:
+def _diagnose_unset_attribute(
+    cluster: WorkingSet, name: str, node: Node, facts: RuntimeFacts
+) -> tuple[str, dict[str, str]]:
     """Return the message key and fields for a missing attribute, naming the ping resource that should set it."""
     writers = {get_ping_attribute(leaf): leaf for leaf in cluster.leaves() if leaf.type in PING_AGENTS}
     # A ping resource would set the attribute, but does not run on this node.
     if name in writers and _find_ping_resource(cluster, name, node) is None:
-        if node not in writers[name].top.known_on:  # It has not been probed there, and may well be running.
+        # A past decision has only its CIB, which cannot tell whether the resource runs until it has been probed.
+        if facts is NO_FACTS and node not in writers[name].top.known_on:
             return "attribute-unreported", {}
         return "attribute-unwritten", {"writer": writers[name].configured_id}
     # A ping resource sets an attribute that no rule tests, so the names may have been meant to match.
