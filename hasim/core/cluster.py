@@ -12,11 +12,10 @@ from warnings import warn
 
 from hasim.core import configuration, moves
 from hasim.core.cib import INFINITY, Cib, Element
-from hasim.core.cib.edits.nvpairs import set_pair
+from hasim.core.cib.edits.nvpairs import build_set, set_pair
 from hasim.core.configuration import (
     MONITOR_SECONDS,
     append,
-    build_set,
     convert_names,
     remove_constraints,
 )

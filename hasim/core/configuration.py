@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.score import format_score
 from hasim.core.durations import read_seconds
 from hasim.core.errors import VerbError, check_name
@@ -157,12 +158,6 @@ def append(cib: Cib, section: str, *elements: Element) -> Cib:
 def build_monitor(resource: str, seconds: int) -> Element:
     """Return a recurring monitor operation."""
     return Element("op", {"id": f"{resource}-monitor-{seconds}s", "name": "monitor", "interval": f"{seconds}s"})
-
-
-def build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
-    """Return a set of name-value pairs."""
-    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
-    return Element(tag, {"id": id}, tuple(pairs))
 
 
 def _check_ids(cib: Cib, lang: str) -> Cib:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from hasim.core.cib import INFINITY, Element
-from hasim.core.configuration import build_set
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.failcount import FailCount, get_fail_count, read_node_fail_counts, sum_fail_counts
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster

@@ -4,7 +4,8 @@ import pytest
 
 from hasim import Cluster
 from hasim.core.cib import Cib
-from hasim.core.configuration import append, build_set
+from hasim.core.cib.edits.nvpairs import build_set
+from hasim.core.configuration import append
 from hasim.core.properties import DEFAULTS, get_property
 from hasim.core.scheduler import schedule
 from hasim.core.settings import read_property, write_settings

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.element import Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.node import Node, NodeKind
@@ -98,16 +99,13 @@ def build_connection(
     if start_timeout:
         start = {"id": f"{name}-start-interval-0", "name": "start", "interval": "0", "timeout": start_timeout}
         operations.append(Element("op", start))
-    children = [_build_nvset("meta_attributes", name, meta), Element("operations", {}, tuple(operations))]
+    children = [
+        build_set("meta_attributes", f"{name}-meta_attributes", meta),
+        Element("operations", {}, tuple(operations)),
+    ]
     if parameters:
-        children.append(_build_nvset("instance_attributes", name, parameters))
+        children.append(build_set("instance_attributes", f"{name}-instance_attributes", parameters))
     return Element("primitive", {"id": name, **_CONNECTION}, tuple(children))
-
-
-def _build_nvset(tag: str, owner: str, values: dict[str, str]) -> Element:
-    id = f"{owner}-{tag}"
-    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
-    return Element(tag, {"id": id}, tuple(pairs))
 
 
 def link_connection(cluster: WorkingSet, resource: Primitive) -> None:

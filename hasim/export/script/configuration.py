@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from hasim.core.cib import Cib, Dialect, Element
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.secrets import find_secrets, is_secret
 from hasim.core.moves import is_from_move
 from hasim.core.scheduler import schedule
@@ -204,8 +205,7 @@ def _build_virsh_device(nodes: tuple[str, ...], cib: Cib) -> Element:
     options = {element.get("name") for element in cib.configuration.walk() if element.get("value") != "0"}
     if options >= {"priority", "priority-fencing-delay"}:  # A fixed delay would be added to it, and could cancel it.
         del parameters["pcmk_delay_base"]
-    prefix = f"{name}-instance_attributes"
-    pairs = (Element("nvpair", {"id": f"{prefix}-{key}", "name": key, "value": parameters[key]}) for key in parameters)
+    attributes = build_set("instance_attributes", f"{name}-instance_attributes", parameters)
     monitor = Element("op", {"id": f"{name}-monitor-60s", "name": "monitor", "interval": "60s"})
-    children = Element("instance_attributes", {"id": prefix}, tuple(pairs)), Element("operations", {}, (monitor,))
+    children = attributes, Element("operations", {}, (monitor,))
     return Element("primitive", {"id": name, "class": "stonith", "type": "fence_virsh"}, children)

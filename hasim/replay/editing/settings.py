@@ -7,6 +7,7 @@ from typing import Any, Final
 from hasim.core import configuration
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import read_duration
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.settings import get_settings, list_targets, read_property, read_resource_setting
 from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
@@ -80,9 +81,9 @@ def add_fence_device(cib: Cib, world: World, *, is_placed_last: bool = False) ->
     """
     id = configuration.choose_id(cib, "power-switch")
     parameters = build_switch_parameters(world)
-    sets = [configuration.build_set("instance_attributes", f"{id}-instance_attributes", parameters)]
+    sets = [build_set("instance_attributes", f"{id}-instance_attributes", parameters)]
     if is_placed_last:
-        sets += [configuration.build_set("meta_attributes", f"{id}-meta_attributes", {"priority": "-1"})]
+        sets += [build_set("meta_attributes", f"{id}-meta_attributes", {"priority": "-1"})]
     operations = Element("operations", {}, (configuration.build_monitor(id, 60),))
     device = Element("primitive", {"id": id, "class": "stonith", "type": SWITCH_AGENT}, (*sets, operations))
     return configuration.append(cib, "resources", device)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from hasim.core.cib import Cib, Element
@@ -66,3 +67,9 @@ def add_pair(cib: Cib, holder: Element, set_tag: str, pair: Element, *, set_id: 
 def delete_pair(cib: Cib, match: NvpairMatch) -> Cib:
     """Remove a pair, keeping its set even if it becomes empty."""
     return cib.edit(match.pair, None)
+
+
+def build_set(tag: str, id: str, values: Mapping[str, str]) -> Element:
+    """Return a set of name-value pairs."""
+    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
+    return Element(tag, {"id": id}, tuple(pairs))

@@ -12,6 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from ipaddress import ip_address
 
+from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
 from hasim.core.cib.value_parsing import is_true, parse_integer
@@ -174,7 +175,7 @@ def build_clone(config: BundleConfig, primitive: Element) -> Element:
     }
     if config.promoted_max:
         meta |= {"promotable": "true", "promoted-max": str(config.promoted_max)}
-    return Element("clone", {"id": name}, (_build_nvset("meta_attributes", f"{name}-meta", meta), primitive))
+    return Element("clone", {"id": name}, (build_set("meta_attributes", f"{name}-meta", meta), primitive))
 
 
 def build_container(config: BundleConfig, number: int, address: str) -> Element:
@@ -242,10 +243,5 @@ def build_replica_connection(config: BundleConfig, name: str, container: str, ad
 
 def _build_primitive(name: str, agent: str, set_id: str, values: dict[str, str]) -> Element:
     op = Element("op", {"id": f"{name}-monitor-60s", "name": "monitor", "interval": "60s"})
-    children = (_build_nvset("instance_attributes", set_id, values), Element("operations", {}, (op,)))
+    children = (build_set("instance_attributes", set_id, values), Element("operations", {}, (op,)))
     return Element("primitive", {"id": name, "class": "ocf", "provider": "heartbeat", "type": agent}, children)
-
-
-def _build_nvset(tag: str, id: str, values: dict[str, str]) -> Element:
-    pairs = (Element("nvpair", {"id": f"{id}-{name}", "name": name, "value": value}) for name, value in values.items())
-    return Element(tag, {"id": id}, tuple(pairs))
