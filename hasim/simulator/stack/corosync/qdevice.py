@@ -23,7 +23,6 @@ from hasim.simulator.linux.process import find_pids
 from hasim.simulator.stack.corosync.conf import DEFAULT_QNETD_PORT, DeviceConf
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import is_frozen
-from hasim.simulator.stack.daemons.daemon_state import CorosyncState
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import Simulation
@@ -57,10 +56,11 @@ def get_reconnect_delay(device: DeviceConf) -> int:
 
 @dataclass(frozen=True, slots=True)
 class PartitionInfo:
-    """A partition as the arbiter sees it: its node ids, and how many of its nodes are connected to the arbiter."""
+    """A partition as the arbiter sees it: its node ids, its number of connected nodes, and whether one has the vote."""
 
     ids: tuple[int, ...]
     clients: int
+    is_active: bool = False
 
 
 def is_registered(sim: Simulation, node: str) -> bool:
@@ -159,23 +159,24 @@ def gives_vote(sim: Simulation, node: str, group: Partition, groups: Sequence[Pa
 
 
 def _describe_partition(sim: Simulation, group: Partition) -> PartitionInfo:
-    corosyncs: list[CorosyncState] = [corosync for name in group if (corosync := sim.stacks[name].corosync) is not None]
-    return PartitionInfo(
-        tuple(corosync.node_id for corosync in corosyncs), sum(can_reach_qnetd(sim, name) for name in group)
-    )
+    members = {name: corosync for name in group if (corosync := sim.stacks[name].corosync) is not None}
+    ids = tuple(corosync.node_id for corosync in members.values())
+    votes = [members[name].has_device_vote for name in members if can_reach_qnetd(sim, name)]
+    return PartitionInfo(ids, clients=len(votes), is_active=any(votes))
 
 
 def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: int) -> PartitionInfo | None:
     """Return the partition that gets the votes, or None. ``nodes`` is the size of the nodelist.
 
     With ffsplit, the largest partition wins if it has at least half of the nodes. With lms, the largest partition that
-    is connected to the arbiter wins. Ties are resolved by the number of connected nodes, then by the tie breaker.
+    is connected to the arbiter wins. Ties are resolved by the number of connected nodes, then in favor of the partition
+    that already has the vote (``keep_active_partition_tie_breaker`` in corosync-qdevice(8)), then by the tie breaker.
 
     >>> device = DeviceConf(1, "192.168.0.1")
     >>> choose_partition(device, [PartitionInfo((1,), 1), PartitionInfo((2,), 1)], 2)
-    PartitionInfo(ids=(1,), clients=1)
+    PartitionInfo(ids=(1,), clients=1, is_active=False)
     >>> choose_partition(device, [PartitionInfo((1,), 0), PartitionInfo((2,), 1)], 2)
-    PartitionInfo(ids=(2,), clients=1)
+    PartitionInfo(ids=(2,), clients=1, is_active=False)
     """
     eligible = [side for side in sides if side.clients]
     if device.algorithm == "ffsplit":
@@ -184,7 +185,7 @@ def choose_partition(device: DeviceConf, sides: Sequence[PartitionInfo], nodes: 
         return None
     node_ids = [number for side in eligible for number in side.ids]
     tie_breaker_id = _get_tie_breaker(device, node_ids)
-    return max(eligible, key=lambda side: (len(side.ids), side.clients, tie_breaker_id in side.ids))
+    return max(eligible, key=lambda side: (len(side.ids), side.clients, side.is_active, tie_breaker_id in side.ids))
 
 
 def _get_tie_breaker(device: DeviceConf, ids: Sequence[int]) -> int:

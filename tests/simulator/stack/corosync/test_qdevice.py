@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
+from random import Random
 
 import pytest
 
@@ -218,3 +219,35 @@ def test_one_command_adds_device_that_survives_power_cycle(command: str) -> None
     assert [get_vote_counts(with_device.world, node) for node in PAIR] == [(3, 3, 2, True)] * 2
     added_seconds = with_device.downtime("web").seconds[0] - cluster.downtime("web").seconds[0]
     assert added_seconds == pytest.approx(8 - 2.14)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("algorithm", ["ffsplit", "lms"])
+def test_returning_node_does_not_take_the_vote_of_the_active_partition(algorithm: str) -> None:
+    world = after(build_pair(algorithm=algorithm), POWER_OFF, wait(30), CUT, fault("power-on", node="node1"), wait(120))
+    world = after(world, run("node1", "pcs cluster start"), wait(60))
+    assert get_vote_counts(world, "node1") == (3, 1, 2, False)
+    assert get_vote_counts(world, "node2") == (3, 2, 2, True)
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=5)
+@pytest.mark.parametrize("seed", range(40))
+def test_two_partitions_never_keep_quorum(seed: int) -> None:
+    random = Random(seed)
+    world = after(build_pair(), CUT, wait(30))
+    for _ in range(6):
+        node = random.choice(PAIR)
+        interventions = [
+            run(node, "reboot"),
+            run(node, "pcs cluster stop --force"),
+            run(node, "pcs cluster start"),
+            run(node, "systemctl restart corosync-qdevice"),
+            fault("unreachable", node=node, host=QNETD_ADDRESS),
+            fault("reachable", node=node, host=QNETD_ADDRESS),
+            fault("host-down", host=QNETD_ADDRESS),
+            fault("host-up", host=QNETD_ADDRESS),
+        ]
+        world = after(world, random.choice(interventions), wait(120))
+        daemons = [world.stacks[name].corosync for name in PAIR]
+        assert sum(daemon.quorate for daemon in daemons if daemon) <= 1
