@@ -320,3 +320,12 @@ def test_package_on_one_node_is_not_listed_as_changed_files() -> None:
     first, second = (machine.packages.keys() for machine in session.world.machines.values())
     assert first != second
     assert script.omissions == export_changed("pcs")[1].omissions
+
+
+@pytest.mark.parametrize("disabled_on", [(), (0,), (1,), (0, 1)])
+def test_pcsd_starts_on_every_node_whichever_had_it_enabled(disabled_on: tuple[int, ...]) -> None:
+    session = build_sample_project("pcs").fork()
+    for index in disabled_on:
+        assert session.run(session.nodes[index], "systemctl disable pcsd").exit == 0
+    text = export_script(session.world, "pcs", "en").text
+    assert len(re.findall(r"(?m)^ {4}systemctl enable --now .*pcsd", text)) == 1

@@ -189,7 +189,8 @@ class _ScriptLayout:
         return replace(section, keys=keys, sections=sections)
 
     def _format_pcsd(self) -> list[str]:
-        has_unit = any("pcsd" in command for command in self._hosts.format_units())
+        # An indented command runs on only one node.
+        has_unit = any(line.startswith("systemctl enable") and "pcsd" in line for line in self._hosts.format_units())
         return [
             *self._writer.comment("pcsd"),
             *([] if has_unit else ["systemctl enable --now pcsd"]),
