@@ -320,7 +320,7 @@ class AttemptDiagnoser:
         if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
             command = f"crm_resource --force-start -r {finding.primitive}"
             return Clue(text, text, command, node) if _fails_harmlessly(world, node, command) else Clue(text, text)
-        if fault.role is HIDDEN_CAUSE:  # Neither the status nor the configuration shows it.
+        if fault.role in (HIDDEN_CAUSE, AGENT_ERROR):  # Neither the status nor the configuration shows it.
             return Clue(text, text)
         # "stranded" means that an address and its server run on different nodes, which the status shows.
         shows_in_config = fault.role is MISTAKE and fault.key != "check.error.stranded"

@@ -190,3 +190,12 @@ def test_file_server_passes_at_any_point_of_the_monitor_interval() -> None:
     for _ in range(3):
         attempt.session.wait(6)
         assert attempt.check()
+
+
+def test_status_is_not_said_to_show_the_error_of_a_fence_agent() -> None:
+    attempt = load_task("machines/both")
+    attempt.session.run("node2", 'ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/fence_key')
+    hint = attempt.check().next_hints[0]
+    assert "Unable to connect" in hint
+    assert "Unable to connect" not in attempt.session.run("node1", "crm_mon -1rf").stdout
+    assert "crm_mon" not in hint
