@@ -210,7 +210,7 @@ def _collect_machines(
         node = _collect_node(name, str(machine.power), reports, kinds.get(name, ""))
         launcher = world.stacks[name].launcher
         if node.state == "stopped" and launcher and not launcher.stopping:  # It has no CIB to report from yet.
-            node = replace(node, state="pending")
+            node = replace(node, state="pending" if corosync else "offline")
         # The CIB of a starting node lacks quorum until its DC records what Corosync has already established.
         if node.quorate is False and corosync and corosync.quorate:
             node = replace(node, quorate=True)

@@ -202,3 +202,13 @@ def test_starting_node_is_shown_as_joining() -> None:
     assert "unclean" not in states
     rows = session.replay.timeline().fencing_states
     assert not [row for row in rows if row.start >= start and row.node == "node1"]
+
+
+@pytest.mark.parametrize(
+    ("command", "state"), [("pkill -9 corosync", "offline"), ("systemctl stop corosync", "stopped")]
+)
+def test_node_that_cannot_join_is_not_shown_as_joining(command: str, state: str) -> None:
+    animation = animate(Session("tutorial"), *run_and_settle(command))
+    states = [frame.view.nodes[0].state for frame in animation.frames]
+    assert "pending" not in states
+    assert states[-1] == state
