@@ -9,6 +9,7 @@ from hasim.core.scheduler.working_set import FailedOperation
 from hasim.explain.context import Context
 from hasim.explain.evidence import find_agent_error
 from hasim.explain.statement import AGENT_ERROR, Statement
+from hasim.simulator.linux.time_formats import format_journal_time
 from hasim.simulator.stack.agents.systemd import resolve_unit
 from hasim.simulator.stack.observation import summarize_errors
 from hasim.simulator.stack.world import World
@@ -20,12 +21,22 @@ def state_agent_error(context: Context, failure: FailedOperation) -> Statement |
     node = failure.node.name
     entry = failure.operation
     logged = read_logged_error(context.world, failure.resource, node, entry.operation, entry.exit_reason)
+    if logged and not _was_logged(context.world, failure):
+        logged = ""
     observation = context.facts.find_observation(failure)
     # An observation is a (kind, text) pair. The journal is the fallback.
     kind, text = observation or ("error", logged)
     if not text:
         return None
     return Statement(AGENT_ERROR, f"hidden_cause.{kind}", {"resource": name, "node": node, "text": text})
+
+
+def _was_logged(world: World, failure: FailedOperation) -> bool:
+    """Return whether the journal covers a failure. A trial writes no logs, so its journal has only earlier errors."""
+    journal = str(world.machines[failure.node.name].journal)
+    start = failure.operation.last_rc_change
+    end = start + failure.operation.exec_ms // 1000 + 1
+    return any(format_journal_time(second, world.timezone) in journal for second in range(start, end + 1))
 
 
 def read_logged_error(world: World, leaf: Primitive, node: str, operation: str, exit_reason: str) -> str:

@@ -199,3 +199,12 @@ def test_status_is_not_said_to_show_the_error_of_a_fence_agent() -> None:
     assert "Unable to connect" in hint
     assert "Unable to connect" not in attempt.session.run("node1", "crm_mon -1rf").stdout
     assert "crm_mon" not in hint
+
+
+def test_failover_trial_does_not_quote_an_error_that_has_been_corrected() -> None:
+    lines = ["crm resource cleanup httpd", "crm resource param httpd set configfile /etc/httpd/conf/shop.conf"]
+    attempt = take_detour(load_task("resources/fix-typo"), [{"at": "node1", "run": line} for line in lines])
+    assert "shop.cnf" in attempt.session.run("node2", "journalctl").stdout
+    hint = attempt.check().hint
+    assert "httpd failed on node2" in hint
+    assert "shop.cnf" not in hint
