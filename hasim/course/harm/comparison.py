@@ -142,5 +142,7 @@ class SurveyComparison:
             return any(each.kind == "parameter" and each.name == aspect.name for each, _ in changes)
         if aspect.kind in _MACHINE_KINDS:
             return aspect.node in self.attempt.powered_off
+        if aspect.kind == "allowed" and self.injects_fault:  # A rule can exclude whichever node has been lost.
+            return aspect._replace(kind="banned") not in self.attempt.qualities
         # If the step asks for a fault, what still runs depends on which one the learner has chosen.
         return self.injects_fault and aspect.kind in _ACTIVITY_KINDS

@@ -5,6 +5,7 @@ from functools import cache
 import pytest
 
 from hasim import Session
+from hasim.course import load_task
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.course.lessons.registry import load_step
 
@@ -75,3 +76,15 @@ def test_race_counts_only_after_a_pulled_cable_is_back(node: str) -> None:
         session.wait(300)
         verdicts.append(load_step("fencing/race").evaluate_since(session, since).done)
     assert verdicts == [False, False, True]
+
+
+@pytest.mark.slow
+def test_race_that_the_other_node_wins_gets_no_warning() -> None:
+    attempt = load_task("fencing/race")
+    attempt.session.run("node2", "pkill -9 corosync")  # node2 is fenced, and node1 becomes the DC.
+    attempt.session.wait(300)
+    attempt.session.partition(["node1"], ["node2"])
+    assert attempt.session.has_quorum("node1")
+    result = attempt.check()
+    assert result.done
+    assert not result.warnings
