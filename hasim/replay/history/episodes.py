@@ -354,7 +354,9 @@ def _update_plans(plans: _Plans, transition: records.TransitionRecord) -> _Plans
     # Drop what this DC no longer plans, and keep the rest.
     for key, earlier in plans.items():
         is_from_other_dc = earlier.decision.node != transition.node
-        if key in updated or is_from_other_dc:
+        # If the probes find that a resource to be started is already active, only the new plan shows that.
+        is_repeated = key in updated and (earlier.row.origin or not updated[key].row.origin)
+        if is_repeated or is_from_other_dc:
             updated[key] = earlier
     return updated
 

@@ -71,3 +71,16 @@ def test_imported_fence_device_is_called_powered_off() -> None:
     for name in ("job", "off-ash"):
         assert "10.1.0.11 is powered off" in session.why(name).cause
         assert "does not simulate" not in str(session.why(name))
+
+
+@pytest.mark.parametrize("preferred", ["node1", "node2"])
+def test_restart_of_a_new_resource_names_its_running_copies(preferred: str) -> None:
+    session = Session("two-servers")
+    for node in session.nodes:
+        session.run(node, "systemctl start httpd")
+    lines = "property stonith-enabled=false", "primitive web systemd:httpd", f"location home web 100: {preferred}"
+    session.write("node1", "/root/web.crm", "\n".join(lines))
+    session.run("node1", "crm configure load update /root/web.crm")
+    session.settle()
+    assert session.running() == {"web": [preferred]}
+    assert "was found active on" in str(session.why("web")).partition("\n\n")[0]
