@@ -163,6 +163,13 @@ class SessionGrade:
     revision_remark: str = ""
     is_other_exam: bool = False
 
+    @property
+    def is_attempt(self) -> bool:
+        """Whether the learner may have done more than open the exercise."""
+        if self.status is GradeStatus.GRADED:
+            return bool(self.is_quiz or self.inputs or self.points)
+        return self.status is not GradeStatus.UNANSWERED
+
 
 def shorten(text: str, limit: int = MAX_ID_CHARACTERS) -> str:
     """Return at most `limit` characters of untrusted text, replacing those that cannot be encoded."""

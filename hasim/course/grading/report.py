@@ -57,7 +57,7 @@ class ClassReport:
         names = list(tasks)
         if not names:
             # By default, report the built-in activities that anyone has attempted, and all of the instructor's.
-            attempted = {grade.exercise for learner in learners for grade in learner.grades}
+            attempted = {grade.exercise for learner in learners for grade in learner.grades if grade.is_attempt}
             names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own_lesson)
             exam_ids = list_exam_ids(own_lesson)
             names = [name for name in names if name not in exam_ids]

@@ -126,3 +126,14 @@ def test_feedback_files_stay_in_folder_and_apart() -> None:
     names = ["../../x", "X", "x-2", "..", "山田 花子", "a" * 300]
     stems = ["x", "X-2", "x-2-2", "_", "山田_花子", "a" * 50]
     assert list(name_pages(names)) == [f"{stem}.html" for stem in stems]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lines", [[], ["ls"]])
+def test_exercise_counts_toward_the_maximum_only_if_someone_has_worked_on_it(lines: list[str], tmp_path: Path) -> None:
+    incident = load_task(INCIDENT).session
+    for line in lines:
+        incident.run(incident.nodes[0], line)
+    submit(tmp_path / "ann.ipynb", [play([CLEANUP])], {})
+    submit(tmp_path / "bob.ipynb", [incident.dumps()], {})
+    assert list(grade_submissions(tmp_path).max_points) == ([TASK, INCIDENT] if lines else [TASK])
