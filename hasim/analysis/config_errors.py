@@ -15,7 +15,7 @@ from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.explain.mistakes.checks import Mistake
 from hasim.i18n import translate
 from hasim.i18n.display import format_seconds
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import has_stonith_primitive
 from hasim.simulator.stack.sbd.state import read_sysconfig
 from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
 from hasim.simulator.stack.world import World
@@ -68,8 +68,7 @@ def find_watchdog_errors(world: World, cib: Cib) -> tuple[Mistake, ...]:
     """Return an error if ``stonith-watchdog-timeout`` is below the SBD timeout, or unset when only SBD can fence."""
     name, value = "stonith-watchdog-timeout", read_configured_timeout(cib).strip()
     if value in ("", "0", "0s") and len(world.nodes) > 1 and all(world.stacks[node].sbd for node in world.nodes):
-        has_device = any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
-        if not has_device and unpack_cluster(cib, int(world.now)).options.fencing_enabled:
+        if not has_stonith_primitive(cib) and unpack_cluster(cib, int(world.now)).options.fencing_enabled:
             return (Mistake(f"property:{name} unset", name, frozenset(), "check.error.watchdog.unset"),)
     settings = (read_sysconfig(world.machines[node].files) for node in world.nodes)
     longest = max((parse_duration(item.get("SBD_WATCHDOG_TIMEOUT")) for item in settings), default=0)

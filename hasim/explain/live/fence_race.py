@@ -15,7 +15,7 @@ from hasim.explain.runtime_facts import unpack_now
 from hasim.i18n import translate
 from hasim.simulator.stack.fencing.catalog import FenceDependency, FenceEffect, classify_agent
 from hasim.simulator.stack.fencing.devices import FenceDevice, build_call, list_capable_devices, read_topology
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import has_stonith_primitive
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.world import Simulation, World
 
@@ -26,7 +26,7 @@ REQUEST_SPREAD_MS: Final = 1000
 def has_fencing(world: World) -> bool:
     """Return whether fencing is enabled and a fence device is configured."""
     cib = get_current_cib(world)
-    if cib is None or not any(primitive.get("class") == "stonith" for primitive in list_primitives(cib)):
+    if cib is None or not has_stonith_primitive(cib):
         return False
     return unpack_now(cib, world).options.fencing_enabled
 

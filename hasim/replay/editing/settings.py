@@ -12,7 +12,7 @@ from hasim.core.settings import get_settings, list_targets, read_property, read_
 from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
 from hasim.simulator.stack import World
-from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.primitive_lookup import has_stonith_primitive
 from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
@@ -47,7 +47,7 @@ def has_fence_device(cib: Cib) -> bool:
     watchdog_timeout = read_configured_timeout(cib)
     if watchdog_timeout and read_duration(watchdog_timeout) != 0:
         return True
-    return any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
+    return has_stonith_primitive(cib)
 
 
 def choose_fence_delay(world: World, favored: str, other: str) -> tuple[str, str]:

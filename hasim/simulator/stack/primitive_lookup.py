@@ -17,6 +17,11 @@ def list_primitives(cib: Cib) -> list[Element]:
     return list_primitives_in(cib.resources)
 
 
+def has_stonith_primitive(cib: Cib) -> bool:
+    """Return whether a fence device is configured as a resource."""
+    return any(primitive.get("class") == "stonith" for primitive in list_primitives(cib))
+
+
 def list_primitives_in(resources: Element) -> list[Element]:
     """Return the primitives in a ``resources`` section, with their templates expanded."""
     templates = {template.id: template for template in resources.all("template")}

@@ -155,6 +155,11 @@ def find_providers(type_: str) -> list[str]:
     return sorted(name.split(":")[1] for name in names)
 
 
+def list_ocf_providers() -> list[str]:
+    """Return the providers of all known OCF agents, sorted."""
+    return sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
+
+
 def list_agent_names() -> list[str]:
     """Return the full names of all known agents, sorted."""
     machine = _get_machine()

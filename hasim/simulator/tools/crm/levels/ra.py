@@ -12,6 +12,7 @@ from hasim.simulator.tools.crm.language.agents import (
     format_agent_hint,
     get_agent,
     list_agent_names,
+    list_ocf_providers,
 )
 from hasim.simulator.tools.crm.message_writer import format_columns
 from hasim.simulator.tools.crm.shell import CrmShell
@@ -25,15 +26,11 @@ def _get_classes() -> list[str]:
     return ["lsb", "ocf", "service", "stonith", "systemd"]
 
 
-def _get_providers() -> list[str]:
-    return sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
-
-
 @LEVEL.command("classes")
 def list_classes(shell: CrmShell, arguments: list[str]) -> None:
     """List the agent classes."""
     for name in _get_classes():
-        shell.console.out(f"ocf / {' '.join(_get_providers())}" if name == "ocf" else name)
+        shell.console.out(f"ocf / {' '.join(list_ocf_providers())}" if name == "ocf" else name)
 
 
 @LEVEL.command("list", "class_ [provider_]")
@@ -42,7 +39,7 @@ def list_agents(shell: CrmShell, arguments: list[str]) -> None:
     class_, *provider = arguments
     if class_ not in _get_classes():
         raise CommandError(f"class {class_} does not exist")
-    if provider and (class_ != "ocf" or provider[0] not in _get_providers()):
+    if provider and (class_ != "ocf" or provider[0] not in list_ocf_providers()):
         raise CommandError(f"there is no provider {provider[0]} for class {class_}")
     prefix = ":".join(arguments) + ":"
     agent_types = sorted({name.split(":")[-1] for name in list_agent_names() if name.startswith(prefix)})

@@ -9,7 +9,12 @@ from hasim.core.scheduler.history.sorting import find_active_range, sort_by_age
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, Role
 from hasim.simulator.tools.common.exit_codes import ToolError
-from hasim.simulator.tools.crm.language.agents import find_providers, list_agent_names, query_script_metadata
+from hasim.simulator.tools.crm.language.agents import (
+    find_providers,
+    list_agent_names,
+    list_ocf_providers,
+    query_script_metadata,
+)
 from hasim.simulator.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation, list_active_nodes
 from hasim.simulator.tools.pacemaker.status_format import DisplayOptions, build_resource_entries, render_entries
 from hasim.simulator.tools.pacemaker.status_format.collectives import build_resource_entry
@@ -191,8 +196,7 @@ def list_standards(run: Invocation) -> int:
 
 def list_providers(run: Invocation) -> int:
     """List the providers of OCF agents (``--list-ocf-providers``)."""
-    names = sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")})
-    return _print_list(run, names)
+    return _print_list(run, list_ocf_providers())
 
 
 def list_agents(run: Invocation) -> int:

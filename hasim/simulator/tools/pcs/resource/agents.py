@@ -9,7 +9,13 @@ from hasim.i18n.notices import format_notice
 from hasim.simulator.stack.agents import is_stub
 from hasim.simulator.stack.daemons.cibstore import create_empty_cib
 from hasim.simulator.stack.support.agent_notices import describe_stub
-from hasim.simulator.tools.crm.language.agents import AgentMetadata, AgentParameter, format_agent_hint, list_agent_names
+from hasim.simulator.tools.crm.language.agents import (
+    AgentMetadata,
+    AgentParameter,
+    format_agent_hint,
+    list_agent_names,
+    list_ocf_providers,
+)
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.config_text import indent_lines
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
@@ -51,7 +57,7 @@ def list_standards(run: Invocation, words: list[str]) -> None:
 @command("resource providers")
 def list_providers(run: Invocation, words: list[str]) -> None:
     """List the providers of OCF agents."""
-    _list(run, words, sorted({name.split(":")[1] for name in list_agent_names() if name.startswith("ocf:")}))
+    _list(run, words, list_ocf_providers())
 
 
 def _list(run: Invocation, words: Sequence[str], names: Sequence[str]) -> None:
