@@ -35,7 +35,7 @@ from hasim.simulator.tools.subcommands import format_command_name
 
 SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
 KILL_COMMANDS: Final = SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
-"""The commands that are called a kill if they take down a resource."""
+"""The commands that the Kill button uses. The history labels them as a kill if they take down a resource."""
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""
 MAX_COMMAND_MS: Final = 3000
@@ -178,7 +178,7 @@ def _classify_takedown(before: World, step: Step) -> tuple[EffectKind, dict[str,
         return "killed.resource", {}
     programs = [program for program in StateSampler().list_programs(before, step) if program.has_intervened]
     commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
-    if not commands or KILL_COMMANDS.intersection(commands):
+    if not commands or SIGNAL_COMMANDS.intersection(commands):
         return "killed.resource", {}
     return "killed.indirectly", {"command": commands[-1]}
 

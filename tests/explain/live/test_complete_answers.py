@@ -358,6 +358,15 @@ def test_trigger_is_a_kill_only_if_the_user_killed(line: str, trigger: str) -> N
     assert f"because {trigger}." in session.why("httpd").summary
 
 
+def test_deleted_address_is_a_kill_only_if_the_user_chose_kill() -> None:
+    typed, clicked = Session("tutorial"), Session("tutorial")
+    typed.run("node1", "ip addr del 192.168.0.203/24 dev ens33")
+    typed.settle()
+    clicked.kill("vip")
+    assert "took vip down on node1" in typed.why("vip").summary
+    assert "vip was killed on node1" in clicked.why("vip").summary
+
+
 def test_move_off_a_healthy_node_after_a_fencing_has_a_reason() -> None:
     cluster = Cluster(NODES[:3], fencing=True)
     cluster.add_resource("web")
