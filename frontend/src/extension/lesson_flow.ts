@@ -355,6 +355,7 @@ export class LessonFlow {
     let label = texts.run[kind];
     if (state === "finished" && kind === "setup") label = texts.refresh;
     if (state === "finished" && kind === "question") label = texts.tryQuestion;
+    if (state === "finished" && kind === "step") label = texts.tryStep;
     const isResumable = state === "open" && shownState !== "running" && isCardKind(kind);
     const title = kind === "exercise" && cell.model.getMetadata(TITLE_KEY);
     const run = createButton(

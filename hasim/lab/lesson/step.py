@@ -54,6 +54,8 @@ TRIAL_DELAY_SECONDS: Final = 1.0
 """The time after an attempt at which the solution is tried on a copy, so that the trial does not delay the Board."""
 MAX_BLOCKER_LENGTH: Final = 40
 """The number of characters that identify a command beside the buttons of a card."""
+_RETRY_MARKUP: Final = '<span class="hasim-card-retry"></span>'
+"""Makes the page offer Try this step below the saved copy of a card, which has no buttons."""
 
 
 def your_turn(name: str) -> None:
@@ -659,9 +661,10 @@ class StepPanel:
         session = self._solved_earlier or self._controller.session
         transcript = self.card.render_transcript(session.history[self._count_earlier_inputs() :])
         actions: list[CardAction] = []
+        can_retry = self.status == "skipped" or self._was_solution_shown
         if self._warnings:
             actions.append(CardAction("restart", translate("exercise.restart", lang), self._resume))
-        elif self.status == "skipped" or self._was_solution_shown:
+        elif can_retry:
             actions.append(CardAction("restart", translate("step.reopen", lang), self._resume))
         has_terminal = bool(self._warnings) and self._is_watching
         self.card.show(
@@ -672,4 +675,5 @@ class StepPanel:
             verdict=self._verdict,
             actions=actions,
             has_terminal=has_terminal,
+            saved=_RETRY_MARKUP if can_retry else "",
         )

@@ -127,6 +127,32 @@ def test_open_card_is_in_view_after_a_reload(lab_page: LabPage, name: str, count
         assert page.evaluate(IS_STOP_IN_VIEW), number
 
 
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("button", [SHOW_ME, ".hasim-stop .hasim-skip", KILL])
+def test_step_without_credit_can_be_tried_after_reopening(lab_page: LabPage, button: str) -> None:
+    page = lab_page.page
+    start(lab_page)
+    for position, selector in enumerate((RUN, button, ANSWER)):
+        wait_for_stop(page, position)
+        page.locator(selector).first.click()
+    wait_for_stop(page, 3)
+    step = page.locator("[data-hasim-cell=step]").first
+    retry = step.get_by_role("button", name="Try this step")
+    assert retry.count() == (button != KILL)
+    interruptions.close_and_reopen(page)
+    wait_for_stop(page, 3)
+    step.scroll_into_view_if_needed()
+    lab_page.save_screenshot("step-without-credit")
+    assert retry.count() == (button != KILL)
+    if button != KILL:
+        retry.click()
+        step.locator(".hasim-step-show").wait_for()
+        lab_page.wait_for_resource("httpd", "node1", "1/3")
+        page.click(KILL)
+        step.locator(".hasim-live").get_by_text("2 of 11 done").wait_for()
+        lab_page.save_screenshot("step-tried-again")
+
+
 @pytest.mark.exhaustive
 def test_lesson_with_only_exercises_left_opens_at_the_first_one(lab_page: LabPage) -> None:
     page = lab_page.page

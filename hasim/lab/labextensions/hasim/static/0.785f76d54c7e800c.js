@@ -790,6 +790,7 @@
 [data-hasim-cell]:not([data-hasim-cell="shell"], [data-hasim-cell="python"]):has(.hasim-live:not(.jupyter-widgets-disconnected)) .hasim-run,
 .hasim-docked [data-hasim-cell="setup"][data-hasim-state="finished"] .hasim-run { display: none; }
 .hasim-lesson .jp-Cell.hasim-skipped[data-hasim-cell="question"][data-hasim-state="finished"] .hasim-run { display: block; }
+.hasim-lesson .jp-Cell[data-hasim-cell="step"][data-hasim-state="finished"]:has(.hasim-card-retry):not(:has(.hasim-live:not(.jupyter-widgets-disconnected))) .hasim-run { display: block; }
 /* The link above the table of the course index, and that to the next lesson, which is plain while an exercise is left. */
 .hasim-lesson [data-hasim-cell="setup"] .hasim-markdown > p:has(+ table) a:any-link,
 .hasim-lesson:not(:has([data-hasim-cell="exercise"]:not([data-hasim-state="finished"]))) .hasim-next a:any-link {
