@@ -174,12 +174,12 @@ class Comparison(Generic[ReplayT]):
         pandas.DataFrame
             The rows "original" and "alternative". The columns are ``resource``; its final ``state`` ("running",
             "promoted", "unpromoted", "stopped", "blocked", "duplicated", "unavailable" to clients, or "absent" from the
-            configuration); ``nodes`` and ``promoted``, tuples of the nodes on which it finally runs and is promoted;
-            ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime`` (simulated seconds), as
-            in `Session.downtime`; ``duplicated``, those of its seconds in which it was active on too many nodes;
-            ``unfenced_takeovers``, how often it was taken over from a lost node with fencing disabled; ``fencings``,
-            how often any node was fenced; ``fenced``, a tuple of those nodes; and ``skipped``, the number of actions
-            that were not possible.
+            configuration); ``nodes`` and ``promoted``, tuples of the nodes on which it finally runs (or is blocked) and
+            is promoted; ``fail_count``, its final count summed over all nodes; ``outages`` and ``downtime``
+            (simulated seconds), as in `Session.downtime`; ``duplicated``, those of its seconds in which it was active
+            on too many nodes; ``unfenced_takeovers``, how often it was taken over from a lost node with fencing
+            disabled; ``fencings``, how often any node was fenced; ``fenced``, a tuple of those nodes; and ``skipped``,
+            the number of actions that were not possible.
 
         Notes
         -----

@@ -85,8 +85,9 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     is_duplicated = timeline.is_multiple_active(name)
     # The last member of a group runs only where all others do, but any of them can be the one that runs twice.
     final = max(segments, key=lambda segment: len(segment.nodes)) if is_duplicated else segments[-1]
-    if not final.nodes:  # The processes of a resource that has failed to stop still exist.
-        final = final._replace(nodes=tuple(session.running().get(members[-1], ())))
+    if not final.nodes:  # A resource that has failed to stop stays on its node, with or without its processes.
+        nodes = session.running().get(members[-1]) or _list_blocked_nodes(session, members)
+        final = final._replace(nodes=tuple(nodes))
     # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
     return ServiceOutcome(
@@ -114,7 +115,7 @@ def _classify_end(session: Replay, name: str, final: PlacementSegment) -> str:
         return "absent"
     if not final.nodes:
         return "stopped"
-    if _is_blocked(session, members):
+    if _list_blocked_nodes(session, members):
         return "blocked"
     if members[-1] in timeline.configuration.promotable and not final.promoted:
         return "unpromoted"
@@ -123,13 +124,14 @@ def _classify_end(session: Replay, name: str, final: PlacementSegment) -> str:
     return "promoted" if final.promoted else "running"
 
 
-def _is_blocked(session: Replay, members: Collection[str]) -> bool:
-    """Return whether any member of a service has failed and the cluster cannot recover it."""
+def _list_blocked_nodes(session: Replay, members: Collection[str]) -> list[str]:
+    """Return the nodes on which a member of a service has failed and the cluster cannot recover it."""
     cib = session.cib()
     if not cib:
-        return False
+        return []
     working_set = unpack_cached(cib, int(session.world.now), session.world.timezone)
-    return any(leaf.configured_id in members and leaf.failed and leaf.blocked for leaf in working_set.leaves())
+    blocked = [leaf for leaf in working_set.leaves() if leaf.configured_id in members and leaf.failed and leaf.blocked]
+    return sorted({node.name for leaf in blocked for node in leaf.active_on})
 
 
 def _count_unfenced_takeovers(timeline: Timeline, primitive: str) -> int:

@@ -345,6 +345,16 @@ def test_resource_that_failed_to_stop_is_blocked_and_has_the_larger_total() -> N
     assert comparison.outcomes[0].startswith("web is blocked on node1")
 
 
+def test_blocked_resource_without_a_process_is_not_called_stopped() -> None:
+    cluster = Cluster(["node1", "node2"])
+    cluster.add_resource("web", on_fail="block")
+    cluster.kill("web")
+    assert cluster.running() == {"web": []}
+    comparison = cluster.what_if(on_fail="restart")
+    assert comparison.summary()["state"].tolist() == ["blocked", "running"]
+    assert comparison.outcomes[0].startswith("web is blocked on node1")
+
+
 def test_slower_monitor_that_is_lucky_does_not_read_as_better() -> None:
     session = Session("tutorial")
     session.kill("httpd")
