@@ -496,7 +496,7 @@ def test_added_node_has_its_side_of_a_cut_link_named() -> None:
     cluster.fault("cut", between=["node1", "node2"])
     cluster.settle()
     comparison = cluster.what_if(node_count=3)
-    assert comparison.notes == ("The added node3 is on node2's side of the network partition.",)
+    assert comparison.notes == ("The added node3 is on node2's side of each cut link.",)
     assert [comparison.alternative.has_quorum(node) for node in cluster.nodes] == [False, True]
 
 
