@@ -30,6 +30,7 @@ from hasim.explain.remedies import Remedy, RemedyChange
 from hasim.explain.remedies.candidates import iter_lineage
 from hasim.explain.remedies.changes import adapt_changes, assess_risk
 from hasim.explain.remedies.cib_edits import find_meta_pairs
+from hasim.explain.remedies.gate import Protection
 from hasim.explain.remedies.remedy import find_side_effects, prefer_safe_remedies
 from hasim.explain.runtime_facts import NO_FACTS, RuntimeFacts
 from hasim.explain.scheduling.transition_prediction import (
@@ -654,3 +655,55 @@ def _select_shallowest(causes: Sequence[Cause]) -> list[Cause]:
     """Return the causes with the lowest depth."""
     depth = min((cause.depth for cause in causes), default=CauseDepth.STATE)
     return [cause for cause in causes if cause.depth == depth]
+
+
+def suggest_remedies(
+    cib: Cib,
+    now: int,
+    resource: str,
+    *,
+    lang: str = "en",
+    facts: RuntimeFacts = NO_FACTS,
+    zone: tzinfo = UTC,
+) -> list[Remedy]:
+    """Suggest changes that would let a resource run.
+
+    Parameters
+    ----------
+    cib : Cib
+        Configuration and status.
+    now : int
+        Time of the decision in seconds since the epoch.
+    resource : str
+        Resource id.
+    lang : str, default "en"
+        Language of the text.
+    facts : RuntimeFacts, optional
+        Quorum votes and fencing problems, which the CIB does not contain.
+    zone : datetime.tzinfo, default UTC
+        Time zone for date rules.
+
+    Returns
+    -------
+    list of Remedy
+        Most advisable first. Remedies that disable a safeguard carry a warning.
+
+    Raises
+    ------
+    KeyError
+        If the resource does not exist.
+
+    Examples
+    --------
+    >>> from hasim import Session
+    >>> session = Session("tutorial")
+    >>> session.stop("web")
+    >>> suggest_remedies(session.cib(), int(session.world.now), "vip")[0].commands
+    ('crm resource start web',)
+    """
+    scheduler = WhatIfScheduler(cib, now, zone)
+    explainer = ResourceExplainer(scheduler, resource, lang, facts)
+    if not explainer.has_problem:
+        return []
+    causes, _ = explainer.find_causes()
+    return Protection(scheduler).screen(explainer.find_remedies(causes))

@@ -9,7 +9,7 @@ import pytest
 
 from hasim.core import moves
 from hasim.core.cib import Cib, Element
-from hasim.explain.causes.resource import explain_resource
+from hasim.explain.causes.resource import explain_resource, suggest_remedies
 from hasim.explain.remedies import Remedy, changes, cib_edits
 from hasim.explain.remedies.gate import Protection
 from hasim.explain.scheduling.what_if import WhatIfScheduler
@@ -45,6 +45,7 @@ def test_fix_that_would_stop_another_resource_is_not_offered_for_a_file(constrai
     document = cib(resources, constraints, nodes=["n1"], running={"b": "n1"})
     assert len(CibExplainer(document).why("a").remedies) == count
     assert len(explain_resource(document, NOW, "a").remedies) == count
+    assert len(suggest_remedies(document, NOW, "a")) == count
 
 
 def test_deleting_a_written_location_always_has_a_warning() -> None:
