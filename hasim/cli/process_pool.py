@@ -14,10 +14,14 @@ from threading import Thread
 from typing import Final
 
 from hasim.cli.console import CommandError, ExitStatus
-from hasim.util.cpus import count_cpus
 
 DASK_TIMEOUT_SECONDS: Final = 30
 """Seconds to wait for the Dask scheduler, and then for its first worker."""
+
+
+def count_cpus() -> int:
+    """Return the number of CPUs that this process may use."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 GC_THRESHOLDS: Final = (20_000, 10, 10)

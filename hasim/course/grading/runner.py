@@ -6,6 +6,7 @@ Submitted sessions are untrusted. CPU and memory limits keep a runaway session f
 from __future__ import annotations
 
 import json
+import os
 import signal
 import subprocess
 import sys
@@ -36,7 +37,6 @@ from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons.compiled import Lesson, load_builtin
 from hasim.course.lessons.progress import count_started
 from hasim.i18n import translate
-from hasim.util.cpus import count_cpus
 
 try:
     import resource
@@ -87,7 +87,7 @@ class SessionGrader:
         The other workers can cause a timeout or a crash, so such a session is retried after they have finished.
         """
         results: dict[int, dict[SubmittedSession, SessionGrade]] = {}
-        pool = ThreadPoolExecutor(min(count_cpus(), MAX_WORKERS))
+        pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
         canceled = Event()
         try:
             # First, grade in parallel, and keep the results of the learners without an aborted session.
@@ -276,6 +276,10 @@ def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
     if exercise is None:
         return True
     return exercise in tasks if tasks else exercise != ""
+
+
+def _count_cpus() -> int:
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
 
 
 def _grade_in_subprocess(data: bytes, options: GradingOptions) -> SessionGrade:
