@@ -13,7 +13,7 @@ from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
 from hasim.replay.history.state_sampling import SampledConfiguration, StateSample
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.board_actions import build_command
-from hasim.replay.log.inputs import INITIAL_KEY, SessionInput
+from hasim.replay.log.inputs import CALL_KEY, INITIAL_KEY, SessionInput
 from hasim.replay.log.steps import SETUP_KEY
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
@@ -203,7 +203,9 @@ def build_event_inputs(
             return [{"fault": "power-on", "node": event.node}]
         case EventKind.KILL:
             node, line = build_kill_command(world, find_instances(world, event.resource)[event.node])
-            return [{"at": node, "run": line}]
+            # The call marks the command as a kill, even if it deletes a file or an address.
+            call = {"verb": "kill", "target": event.resource, "node": event.node}
+            return [{"at": node, "run": line, CALL_KEY: call}]
         case EventKind.CRASH_LOOP:
             return [{"fault": "crash-loop", "node": event.node, "resource": event.resource}]
     # The links to another isolated node are already cut, and stay so.
