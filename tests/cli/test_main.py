@@ -208,9 +208,9 @@ def test_play_json_prints_one_object_per_input(capsys: pytest.CaptureFixture[str
 def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     task = get_exercise("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)
-    (tmp_path / "class" / "hanako" / "one.jsonl").write_text(
-        task.setup.create_session("en", task.name).dumps(), encoding="utf-8"
-    )
+    session = task.setup.create_session("en", task.name)
+    session.run("node1", "crm_mon -1")  # An exercise that was only opened gets no column.
+    (tmp_path / "class" / "hanako" / "one.jsonl").write_text(session.dumps(), encoding="utf-8")
     (tmp_path / "class" / "taro.jsonl").write_text("nonsense")
     assert main(["grade", str(tmp_path / "class")]) == 2
     text = capsys.readouterr().out
