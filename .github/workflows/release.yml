@@ -40,7 +40,7 @@ jobs:
       - run: gh release create "$GITHUB_REF_NAME" --notes-file notes.md dist/*.whl hasim-site.zip
         env:
           GH_TOKEN: ${{ github.token }}
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: wheel
           path: dist/*.whl
@@ -55,7 +55,7 @@ jobs:
       id-token: write
     environment: pypi
     steps:
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           name: wheel
           path: dist

@@ -31,7 +31,7 @@ jobs:
         run: python -m pytest --tier browser --strict-skips tests/lab/test_lite_smoke.py
         env:
           HASIM_ONLINE_SITE: site
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
 
@@ -60,7 +60,7 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   # Set the repository address on the first run, which links the READMEs to the published site.
   name:

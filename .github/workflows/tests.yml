@@ -42,14 +42,14 @@ jobs:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # JupyterLab's extension builder needs a newer Node.js than Debian 12 has.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         if: matrix.step == 'lint'
         with:
           node-version: 22
       # A complete run starts with an empty cache, and so replaces it for the following day.
       - name: Restore the output of the real programs
         if: matrix.step == 'differential' && env.ALL != 'true'
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v5
         with:
           path: .pytest_cache/d/real-programs
           key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
@@ -58,7 +58,7 @@ jobs:
       # A failed run saves the cache too, because it has evicted the entries that the failed tests used.
       - name: Save the output of the real programs
         if: matrix.step == 'differential' && !cancelled()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: .pytest_cache/d/real-programs
           key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
@@ -92,7 +92,7 @@ jobs:
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
       - run: python -m pytest -n auto --tier default --tier slow --cov --cov-report=html
       - run: python -m coverage report --format=markdown >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: coverage
