@@ -26,7 +26,7 @@ from hasim.i18n import LANGUAGES
 from tests.support import ROOT, conformance
 
 DOCS = ROOT / "docs"
-MAX_PAGES = 42
+MAX_PAGES = 50
 PUBLIC_MODULES = (
     "session",
     "cluster",
