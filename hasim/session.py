@@ -1276,8 +1276,13 @@ class Session(Replay):
         ]
         return build_frame(rows, {"time": float, "node": str, "kind": str, "text": str})
 
-    def placement(self) -> pd.DataFrame:
+    def placement(self, resource: str | None = None) -> pd.DataFrame:
         """Return where each primitive actually ran, regardless of what the cluster reported.
+
+        Parameters
+        ----------
+        resource : str, optional
+            Return only the rows of this resource. A group or clone stands for its members.
 
         Returns
         -------
@@ -1286,18 +1291,28 @@ class Session(Replay):
             "Promoted", or "Unpromoted"), ``start``, and ``end`` (float, simulated seconds). ``end`` is NaN while the
             resource still runs, so those rows match `running`.
 
+        Raises
+        ------
+        UnknownNameError
+            If the resource was never configured.
+
         Examples
         --------
         >>> session = Session("tutorial")
         >>> session.standby("node1")
-        >>> session.placement().query("resource == 'httpd'")["node"].tolist()
+        >>> session.placement("httpd")["node"].tolist()
         ['node1', 'node2']
         """
         dtypes = {"resource": str, "node": str, "role": str, "start": float, "end": float}
-        return build_frame(self.replay.timeline().placement, dtypes)
+        return self._select_rows(build_frame(self.replay.timeline().placement, dtypes), resource)
 
-    def failcounts(self) -> pd.DataFrame:
+    def failcounts(self, resource: str | None = None) -> pd.DataFrame:
         """Return the history of the fail counts, as ``crm_failcount`` reported them on each node.
+
+        Parameters
+        ----------
+        resource : str, optional
+            Return only the rows of this resource. A group or clone stands for its members.
 
         Returns
         -------
@@ -1312,18 +1327,31 @@ class Session(Replay):
             - "initial": it was part of the starting state, such as an imported status.
             - "synchronized": it was copied from another node's CIB.
 
+        Raises
+        ------
+        UnknownNameError
+            If the resource was never configured.
+
         Examples
         --------
         >>> session = Session("tutorial")
         >>> session.kill("httpd")
         >>> session.cleanup("httpd")
-        >>> session.failcounts()[["node", "fail_count", "cause"]]
+        >>> session.failcounts("httpd")[["node", "fail_count", "cause"]]
             node  fail_count    cause
         0  node1           1  failure
         1  node1           0  cleanup
         """
         dtypes = {"time": float, "node": str, "resource": str, "fail_count": "int64", "cause": str}
-        return build_frame(self.replay.timeline().fail_counts, dtypes)
+        return self._select_rows(build_frame(self.replay.timeline().fail_counts, dtypes), resource)
+
+    def _select_rows(self, table: pd.DataFrame, resource: str | None) -> pd.DataFrame:
+        """Return the rows of a resource's primitives, or all rows."""
+        if resource is None:
+            return table
+        timeline = self.replay.timeline()
+        check_name("resource", resource, timeline.resources, self.lang)
+        return table[table["resource"].isin(timeline.list_members(resource))].reset_index(drop=True)
 
     def downtime(self, resource: str | None = None) -> pd.DataFrame:
         """Return the periods in which a configured resource was not up.

@@ -120,7 +120,8 @@ def _add_constraint(cib: Cib, kind: str, resources: Mapping[str, str], options: 
     references = {key: get_resource_element(cib, name, lang).id for key, name in resources.items()}
     names = list(references.values())
     if len(set(names)) < len(names):
-        raise VerbError(translate("session.name_in_use", lang, name=names[0]))
+        key = "session.colocated_with_itself" if kind == "colocation" else "session.ordered_after_itself"
+        raise VerbError(translate(key, lang, name=names[0]))
     if "node" in options:
         names.append(options["node"])
     id = choose_id(cib, "-".join([kind, *names]))

@@ -102,6 +102,8 @@ def get_title(ax: Axes) -> str:
 
 def check_axes(ax: object) -> Axes:
     """Return `ax`, or raise TypeError if it is not a single Axes (for example, a figure or an array)."""
+    if isinstance(ax, str):
+        raise TypeError(f"ax must be a single matplotlib Axes, not str; to select a resource, use resource={ax!r}")
     if not isinstance(ax, Axes):
         raise TypeError(f"ax must be a single matplotlib Axes, not {type(ax).__name__}")
     return ax

@@ -259,3 +259,35 @@ def test_tab_completion_shows_only_user_api(create: Callable[[], Session]) -> No
     assert len(names - get_actions().keys()) <= 65
     assert names.isdisjoint(machinery)
     assert {"tick", "seek", "adopt", "redo_stack"} <= machinery
+
+
+def test_tables_select_a_resource() -> None:
+    cluster = Cluster(2)
+    for name in ("vip", "web", "db"):
+        cluster.add_resource(name)
+    cluster.add_group("site", ["vip", "web"])
+    cluster.kill("db")
+    cluster.kill("web")
+    assert cluster.failcounts("web")["resource"].to_dict() == {0: "web"}
+    assert cluster.failcounts("site").equals(cluster.failcounts("web"))
+    assert cluster.failcounts("vip").empty
+    assert set(cluster.placement("site")["resource"]) == {"vip", "web"}
+    for table in (cluster.failcounts, cluster.placement):
+        with pytest.raises(ValueError, match="wbe"):
+            table("wbe")
+    with pytest.raises(TypeError, match="resource='web'"):
+        cluster.plot.failcounts("web")
+
+
+def test_resources_and_constraints_print_as_tables() -> None:
+    cluster = Cluster(2)
+    assert repr(cluster.constraints) == "()"
+    cluster.add_resource("web", stickiness=INFINITY)
+    cluster.ban("web", "node1")
+    assert repr(cluster.constraints).splitlines() == [
+        "id                    kind      resources  node   score",
+        "cli-ban-web-on-node1  location  web        node1  -INFINITY",
+    ]
+    assert "score=-INFINITY" in repr(cluster.constraints[0])
+    assert "stickiness=INFINITY" in repr(cluster.resources["web"])
+    assert "1000000" not in repr(cluster.resources)

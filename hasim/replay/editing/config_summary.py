@@ -5,13 +5,31 @@ from __future__ import annotations
 from collections import namedtuple
 from typing import Any, NamedTuple, TypeVar
 
-from hasim.core.cib import Cib
-from hasim.core.cib.score import parse_score
+from hasim.core.cib import INFINITY, Cib
+from hasim.core.cib.score import format_score, parse_score
 from hasim.core.errors import check_name
 from hasim.core.settings import get_settings, list_resource_settings, read_resource_setting
 from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import get_current_cib
+
+
+def _format_value(value: object) -> str:
+    """Return the ``repr`` of a value, with INFINITY for the number that stands for it."""
+    return format_score(value) if isinstance(value, int) and abs(value) == INFINITY else repr(value)
+
+
+def _format_summary(summary: ResourceSummary | ConstraintSummary) -> str:
+    fields = ", ".join(f"{name}={_format_value(value)}" for name, value in summary._asdict().items())
+    return f"{type(summary).__name__}({fields})"
+
+
+def _format_cell(value: object) -> str:
+    if isinstance(value, tuple):
+        return ",".join(value) or "-"
+    if value is None:
+        return "-"
+    return value if isinstance(value, str) else _format_value(value)
 
 
 def _create_resource_tuple() -> Any:
@@ -34,6 +52,9 @@ class ResourceSummary(_create_resource_tuple()):  # type: ignore[misc]
     id: str
     kind: str
     members: tuple[str, ...]
+
+    def __repr__(self) -> str:
+        return _format_summary(self)
 
     def __setattr__(self, name: str, value: Any) -> None:
         message = f"{name} is read-only"
@@ -60,12 +81,22 @@ class ConstraintSummary(NamedTuple):
     node: str | None
     score: int | None
 
+    def __repr__(self) -> str:
+        return _format_summary(self)
+
 
 Summary = TypeVar("Summary", ResourceSummary, ConstraintSummary)
 
 
 class Summaries(tuple[Summary, ...]):
-    """A tuple whose items can also be looked up by ID."""
+    """A tuple whose items can also be looked up by ID. It prints as a table."""
+
+    def __repr__(self) -> str:
+        if not self:
+            return "()"
+        rows = [self[0]._fields, *([_format_cell(value) for value in item] for item in self)]
+        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+        return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
 
     def __getitem__(self, key: Any) -> Any:
         if not isinstance(key, str):
