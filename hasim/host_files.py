@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import IO
 
 from hasim.core.cib.compression import DecompressionLimitError, compress, decompress, detect_compression
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
+from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
 MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""
@@ -106,9 +106,11 @@ def _read_limited(stream: IO[bytes], name: str) -> bytes:
 
 def _decode_text(data: bytes, name: str, cut: bool) -> str:
     try:
-        return decode_bytes(data, cut=cut).replace("\r\n", "\n").replace("\r", "\n")
+        decoded = decode_bytes(data, cut=cut)
     except UnknownEncodingError as error:
         raise OSError(errno.EILSEQ, str(error), name) from None
+    decoded.warn_about_encoding(name)
+    return decoded.text.replace("\r\n", "\n").replace("\r", "\n")
 
 
 def check_output_path(path: str, sources: Iterable[str]) -> None:

@@ -40,7 +40,7 @@ FONT_PACKAGE = "matplotlib-fontja"
 """The Japanese font package, which the site serves because Pyodide's distribution lacks it."""
 AUTHORING_PACKAGES = ("jsonschema", "mdit-py-plugins", "nbformat")
 """Requirements that only ``hasim build`` and ``hasim new`` use."""
-NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", FONT_PACKAGE, *AUTHORING_PACKAGES, *LIBRARIES)
+NOT_BUNDLED = ("babel", "jupyter-server", "jupyterlab", "openpyxl", FONT_PACKAGE, *AUTHORING_PACKAGES, *LIBRARIES)
 """Requirements that are not loaded when the kernel starts."""
 OPTIONAL_EXTENSIONS = ("markupsafe",)
 """Packages without a pure-Python wheel whose C extension is optional. ``compact.mjs`` removes the extension."""

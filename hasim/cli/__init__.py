@@ -10,6 +10,7 @@ import errno
 import logging
 import os
 import sys
+import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
 from importlib import import_module
@@ -73,7 +74,7 @@ def main(argv: list[str] | None = None) -> int:
     hasim ...
     0
     """
-    with _log_to_stderr(), configure_output():
+    with _log_to_stderr(), configure_output(), _print_warnings():
         try:
             return int(_dispatch_and_report((sys.argv[1:] if argv is None else list(argv)) or ["help"]))
         except OSError:  # Standard error is unusable too.
@@ -152,6 +153,14 @@ def _build_main_parser() -> CommandParser:
     for name, (_, description) in COMMANDS.items():
         subparsers.add_parser(name, help=description)
     return parser
+
+
+@contextmanager
+def _print_warnings() -> Iterator[None]:
+    """Print each warning during the block as a message of hasim, without its place in the source."""
+    with warnings.catch_warnings(action="default", category=UnicodeWarning):
+        warnings.showwarning = lambda message, *_, **__: print_error(str(message))
+        yield
 
 
 @contextmanager

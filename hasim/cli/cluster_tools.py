@@ -12,8 +12,8 @@ from io import TextIOWrapper
 
 from hasim.cli.console import CommandError, ExitStatus, get_local_timezone, use_utf8_output
 from hasim.core.cib import Dialect
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.host_files import HostFiles, read_stream
+from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
 
 def run_tool(name: str, arguments: list[str], commands: Iterable[str]) -> int:
@@ -70,9 +70,11 @@ def _decode_argument(argument: str) -> str:
     if not re.search(r"[\udc80-\udcff]", argument) or os.path.exists(argument):
         return argument
     try:
-        return decode_bytes(os.fsencode(argument))
+        decoded = decode_bytes(os.fsencode(argument))
     except UnknownEncodingError as error:
         raise CommandError(f"{argument}: an argument is not valid UTF-8", ExitStatus.USAGE) from error
+    decoded.warn_about_encoding(decoded.text)
+    return decoded.text
 
 
 def _read_stdin(name: str, arguments: list[str]) -> str:

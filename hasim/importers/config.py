@@ -313,7 +313,7 @@ def parse_config(
     ('node1', 'node2')
     """
     detected = detect_format(data)
-    notes: list[ImportNote] = []
+    notes = _note_encoding(data)
     settings = StackSettings()
     conf = None if corosync_conf is None else _decode_conf(corosync_conf)
     conf_nodes = list_named_nodes(conf or "")
@@ -398,7 +398,7 @@ def _is_bare(detected: DetectedConfig, data: str | bytes) -> bool:
     """Return whether the data is known to hold only the configuration, without comments or surrounding text."""
     if detected.format in (ConfigFormat.SCRIPT, ConfigFormat.PCS):  # A script may contain passwords of users.
         return False
-    return detected.text.strip() == decode_text(data).strip() and _COMMENT_START.search(detected.text) is None
+    return detected.text.strip() == decode_text(data).text.strip() and _COMMENT_START.search(detected.text) is None
 
 
 def _lacks_fencing_settings(cib: Cib, detected: DetectedConfig) -> bool:
@@ -409,9 +409,15 @@ def _lacks_fencing_settings(cib: Cib, detected: DetectedConfig) -> bool:
     )
 
 
+def _note_encoding(data: str | bytes) -> list[ImportNote]:
+    """Return a note that names the encoding of the input, unless it is Unicode."""
+    encoding = decode_text(data).legacy_encoding
+    return [ImportNote("encoding", "file", fields={"encoding": encoding})] if encoding else []
+
+
 def _decode_conf(data: str | bytes) -> str:
     try:
-        return decode_text(data)
+        return decode_text(data).text
     except ConfigImportError:
         raise ConfigImportError("corosync-conf", error="the file is empty or is not a text file") from None
 

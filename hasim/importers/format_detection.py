@@ -8,13 +8,13 @@ from enum import StrEnum
 from typing import Final
 
 from hasim.core.cib.compression import DecompressionLimitError, decompress
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.importers.crmsh import extract_statements, strip_mail_quotes
 from hasim.importers.errors import ConfigImportError
 from hasim.importers.pcs_commands import extract_script
 from hasim.importers.pcs_config import RESOURCE_LINE
 from hasim.importers.status_text import split_status
 from hasim.replay.files.share_link import is_link
+from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes
 
 MAX_BYTES: Final = 8 * 1024 * 1024
 """The input size limit, which is over ten times a CIB with hundreds of resources on dozens of nodes."""
@@ -52,19 +52,19 @@ _XML: Final = re.compile(r"<\?xml|<(cib|configuration|resources)[\s>/]|^\s*<", r
 _DOCTYPE: Final = re.compile(r"<!(DOCTYPE|ENTITY)", re.IGNORECASE)
 
 
-def decode_text(data: str | bytes) -> str:
+def decode_text(data: str | bytes) -> DecodedText:
     """Decode the input and normalize its line endings. Raise ConfigImportError if it is empty, binary or too large."""
     if isinstance(data, bytes):
         data = _decompress(data)
     if len(data) > MAX_BYTES:
         raise ConfigImportError("large", size=f"{len(data) / 2**20:.1f}", most=MAX_BYTES // 2**20)
-    text = data if isinstance(data, str) else _decode_bytes(data)
+    text, encoding = DecodedText(data) if isinstance(data, str) else _decode_bytes(data)
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n").replace("\xa0", " ")
     if "\0" in text:
         raise ConfigImportError("binary")
     if not text.strip():
         raise ConfigImportError("empty")
-    return text
+    return DecodedText(text, encoding)
 
 
 def _decompress(data: bytes) -> bytes:
@@ -77,7 +77,7 @@ def _decompress(data: bytes) -> bytes:
         raise ConfigImportError("compression") from None
 
 
-def _decode_bytes(data: bytes) -> str:
+def _decode_bytes(data: bytes) -> DecodedText:
     if data.startswith(b"%PDF"):
         raise ConfigImportError("pdf")
     if data.startswith(_ARCHIVE_SIGNATURES):
@@ -93,7 +93,7 @@ def detect_format(data: str | bytes) -> DetectedConfig:
 
     Raise ConfigImportError if the format is unsupported. The message names the format if it is recognized.
     """
-    text = decode_text(data)
+    text = decode_text(data).text
     if text.lstrip().startswith("%PDF"):
         raise ConfigImportError("pdf")
     if is_link(text):

@@ -19,8 +19,9 @@ import pytest
 
 from hasim import Session, host_files
 from hasim.cli import main
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.course.lessons import notebooks
+from hasim.importers import parse_config
+from hasim.util.decoding import decode_bytes
 from tests.support.cib_xml import cib, primitive
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX links, pipes and modes")
@@ -167,26 +168,36 @@ def test_every_command_reads_every_encoding(
         ("Shift_JIS", "cp932", "①"),
         ("UTF-8", "utf-16", "予備"),
         ("UTF-16", "utf-8", "予備"),
-        ("UTF-8", "cp932", "予備"),
+        ("UTF-8", "cp932", "予備のサーバー"),
         ("base64", "utf-8", "予備"),
     ],
 )
 def test_xml_is_decoded_with_any_declared_encoding(declared: str, encoding: str, text: str) -> None:
     document = f'<?xml version="1.0" encoding="{declared}"?><cib description="{text}"/>'
-    assert document == decode_bytes(document.encode(encoding))
+    assert document == decode_bytes(document.encode(encoding)).text
 
 
 @pytest.mark.parametrize(
-    "data",
-    [
-        *(text.encode("cp1252") for text in ("général", "Müller", "don’t", "Größe", "Ärger")),
-        "予備のサーバーです".encode("euc-jp"),
-        "あいうえお".encode()[:-1] + b"ab",
-    ],
+    ("encoding", "comment"),
+    [("cp1252", "Adresse für den Webserver"), ("cp932", JAPANESE), ("euc_jp", "予備のサーバー")],
 )
-def test_other_encodings_are_not_mistaken_for_cp932(data: bytes) -> None:
-    with pytest.raises(UnknownEncodingError):
-        decode_bytes(data)
+def test_encoding_is_named_unless_it_is_unicode(
+    encoding: str, comment: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    text = f"# {comment}\nprimitive app Dummy\n"
+    assert decode_bytes(text.encode(encoding)) == (text, encoding)
+    for used in (encoding, "utf-8", "utf-16"):
+        Path("app.crm").write_bytes(text.encode(used))
+        main(["why", "app.crm", "app"])
+        notes = [note.describe_handling("en") for note in parse_config(text.encode(used)).notes]
+        is_named = (f"hasim: app.crm: read as {used};" in capsys.readouterr().err, f"read as {used}" in notes)
+        assert is_named == (used == encoding,) * 2
+
+
+@pytest.mark.parametrize("text", ["é", "Ã©" * 50, "".join(map(chr, range(1, 0x2FF))), "{}\n予備" + "\0" * 99])
+def test_valid_utf8_is_never_read_as_anything_else(text: str) -> None:
+    assert decode_bytes(text.encode()) == (text, "")
+    assert decode_bytes((text + "予").encode()[:-1], cut=True) == (text, "")
 
 
 @pytest.mark.parametrize("command", ["why", "check", "play", "report", "crm_simulate -x"])

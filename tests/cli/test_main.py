@@ -161,7 +161,7 @@ def test_binary_cib_file_prints_single_error(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = tmp_path / "image"
-    path.write_bytes(b"\x89PNG\xff")
+    path.write_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\xff")
     monkeypatch.setenv("CIB_file", str(path))
     assert 66 == main(["crm_mon", "-1"])
     assert f"hasim: {path}: not text in a known encoding; save it as UTF-8\n" == capsys.readouterr().err

@@ -12,14 +12,12 @@ import os
 import re
 import stat
 from collections.abc import Iterable
-from contextlib import suppress
 from dataclasses import dataclass, field
 from io import BytesIO
 from pathlib import Path, PurePath, PureWindowsPath
 from typing import IO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.course.grading.autograde import shorten
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX, SESSION_SUFFIX, SubmittedFile, select_work
 from hasim.course.learner.copies import parse_copy
@@ -28,6 +26,7 @@ from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
 from hasim.host_files import HIDDEN_FOLDER, read_bytes
 from hasim.i18n import translate
+from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
 ARCHIVE_SUFFIX = ".zip"
 SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
@@ -45,8 +44,8 @@ IGNORED = (".ipynb_checkpoints", "lost+found", "__MACOSX")
 _UTF8_FLAG = 0x800
 _ADDED_SUFFIX = re.compile(r"\.(json|txt)\Z")
 """Matches what some browsers append to the name of a file that they download."""
-_MISREAD_ACCENT = re.compile(r"[a-z][^\0-\x7f](?![^\0-\x7f])|(?<![^\0-\x7f])[^\0-\x7f][a-z]", re.IGNORECASE)
-"""Matches a single kanji in a Latin word, which is what cp932 makes of an accented letter and the next one."""
+_NAME_ENCODINGS = ("cp932", "cp437")
+"""The encodings, besides UTF-8, of the names in an archive that does not declare one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,7 +123,7 @@ def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
     """Open a zip archive. Raise OSError if it is damaged, or if it has too many or overlapping entries."""
     size = file.stat().st_size if isinstance(file, Path) else file.seek(0, os.SEEK_END)
     try:
-        archive = ZipFile(file)
+        archive = ZipFile(file, metadata_encoding=_find_name_encoding(file))
     except Exception as error:  # zipfile raises many types for damaged data.
         reason = getattr(error, "strerror", None) or translate("grade.damaged-archive", lang)
         raise OSError(errno.EINVAL, reason, str(file)) from None
@@ -137,18 +136,22 @@ def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
     return archive
 
 
+def _find_name_encoding(file: Path | IO[bytes]) -> str | None:
+    """Return the encoding of the names in an archive, which Windows and macOS do not declare."""
+    with ZipFile(file) as archive:  # zipfile assumes cp437, which can be undone.
+        names = [entry.orig_filename for entry in archive.infolist() if not entry.flag_bits & _UTF8_FLAG]
+    try:
+        decoded = decode_bytes("\n".join(names).encode("cp437"), legacy=_NAME_ENCODINGS)
+    except UnknownEncodingError:
+        return None
+    if isinstance(file, Path):  # The names in a learner's own archive decide nothing.
+        decoded.warn_about_encoding(f"the file names in {file.name}")
+    return decoded.legacy_encoding or "utf-8"
+
+
 def split_entry_name(entry: ZipInfo) -> list[str]:
-    """Return the parts of an entry's path. Windows and macOS do not declare the encoding of names."""
-    name = entry.orig_filename  # On Windows, `filename` has lost the backslashes that end some cp932 characters.
-    if not entry.flag_bits & _UTF8_FLAG:
-        # zipfile has assumed cp437. Try other encodings on the original bytes; the last success wins.
-        data = name.encode("cp437")
-        with suppress(UnicodeError):
-            japanese = data.decode("cp932")
-            if not _MISREAD_ACCENT.search(japanese):
-                name = japanese
-        with suppress(UnicodeError, UnknownEncodingError):
-            name = decode_bytes(data)
+    """Return the parts of an entry's path."""
+    name = entry.filename
     return [part for part in name.replace("\\", "/").split("/") if part not in ("", ".")]
 
 
@@ -274,7 +277,7 @@ class SubmissionReader:
             self._notebooks.append(path)
         try:
             if kind != ARCHIVE_SUFFIX:
-                work, record_data = _extract_work(kind, data)
+                work, record_data = _extract_work(shorten(name), kind, data)
                 self._files.append(SubmittedFile(path, kind, modified, work, parse_copy(record_data)))
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self._report(name, "grade.bomb")
@@ -329,9 +332,11 @@ def _clean_text(value: object) -> str:
     return shorten(value, MAX_ANSWER_CHARACTERS) if isinstance(value, str) else ""
 
 
-def _extract_work(kind: str, data: bytes) -> tuple[NotebookRecord, object]:
+def _extract_work(name: str, kind: str, data: bytes) -> tuple[NotebookRecord, object]:
     """Return the work in a session file, journal or notebook, and the JSON data of its record if it has one."""
-    text = decode_bytes(data, cut=True)
+    decoded = decode_bytes(data, cut=True)
+    decoded.warn_about_encoding(name)
+    text = decoded.text
     if kind == SESSION_SUFFIX:
         return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")}), None
     content = json.loads(text)

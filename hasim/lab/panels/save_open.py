@@ -9,7 +9,6 @@ from urllib.parse import urlsplit
 import ipywidgets as widgets
 
 from hasim.core.cib import CibError
-from hasim.core.cib.encoding import UnknownEncodingError, decode_bytes
 from hasim.course.lessons.compiled import Edition
 from hasim.course.lessons.shared_session import build_session_url
 from hasim.export.report import PredictionRow, render_report
@@ -23,6 +22,7 @@ from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import LinkError
 from hasim.session import ReplayError, Session, SessionError
+from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
 MAX_MEBIBYTES = 16
 """The maximum size of a session file that can be opened."""
@@ -150,19 +150,21 @@ class SaveOpenPanel:
 
     def _on_upload(self, content: bytes) -> None:
         try:
-            text = decode_bytes(content)
+            text, encoding = decode_bytes(content)
         except UnknownEncodingError:
             self._show_error(translate("save.not_text", self._lang))
         else:
-            self._open(text)
+            self._open(text, encoding)
 
-    def _open(self, text: str) -> None:
+    def _open(self, text: str, legacy_encoding: str = "") -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
         try:
             session, problems = replay_session_file(text, self._lang, self._create_progress_callback("save.opening"))
         except (ValueError, CibError) as error:
             self._show_error(str(error))
         else:
+            if legacy_encoding:
+                problems = [translate("save.encoding", self._lang, encoding=legacy_encoding), *problems]
             self._controller.open(session, note="\n".join(problems))
 
     def _show_error(self, reason: str) -> None:

@@ -42,7 +42,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
         hanako=dump_session(*list_solution(NAME)),
         endless=dump_session(*[LONG_LOOP] * 40),
         greedy=dump_session({"at": "node1", "run": double}, *keep),
-        latin=dump_session().encode() + b'{"at": "node1", "run": "\xff"}\n',
+        latin=dump_session().encode() + b'{"at": "node1", "run": "\x81"}\n',
         nested="[" * 100_000 + "\n",
         shape='{"hasim": 1, "scenario": ["tutorial"], "exercise": "failover/bring-back", "nodes": {}}\n[1]\n',
     )

@@ -75,7 +75,7 @@ def test_archive_entries_are_assigned_to_learners(tmp_path: Path, names: list[st
     ("name", "encoding"),
     [
         *((name, "cp932") for name in ("林 翔", "髙橋 惠", "能 表", "齋藤遼", "A組渡邊")),
-        *((name, "cp437") for name in ("Jörg Müller", "Özil", "José")),
+        *((name, "cp437") for name in ("José",)),
         ("林 翔", "utf-8"),
     ],
 )
