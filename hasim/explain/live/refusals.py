@@ -35,7 +35,8 @@ from hasim.simulator.linux.shell.inspection import split_line
 from hasim.simulator.linux.shell.typed_lines import format_paste_hint
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import Simulation, World
-from hasim.simulator.tools.runtime.shell_runner import INTERRUPTED, CommandResult, has_lost_connection, run_line
+from hasim.simulator.tools.runtime.program_recorder import INTERRUPTED
+from hasim.simulator.tools.runtime.shell_runner import CommandResult, has_lost_connection, run_line
 
 MAX_REFUSALS = 5
 """The number of refused commands to examine, counted from the newest."""

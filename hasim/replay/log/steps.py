@@ -27,6 +27,7 @@ from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import EventRecord
+    from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 
 _EMPTY_RESULT = CommandResult("", "", 0)
@@ -66,6 +67,11 @@ class Step:
     def records(self) -> tuple[EventRecord, ...]:
         """The events that occurred during this input, with times in simulated milliseconds."""
         return self.world.records
+
+    @property
+    def programs(self) -> tuple[ProgramRun, ...]:
+        """What each program of a command line did. This record is for hasim's own use, and may change."""
+        return self.result.programs
 
     def to_json(self) -> dict[str, Any]:
         """Return the object that ``hasim play --json`` prints for this input.

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Protocol
 
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux import mutable_world, world
@@ -61,8 +62,18 @@ class World(world.World):
     has_implicit_pcsd: bool = False
 
 
+class EventObserver(Protocol):
+    """Something that must tell the changes of events from those of a command."""
+
+    def observe_event(self) -> AbstractContextManager[None]:
+        """Return a context that encloses an event."""
+
+
 class Simulation(mutable_world.MutableWorld):
     """The mutable form of a world with cluster software."""
+
+    observer: EventObserver | None = None
+    """The recorder of the command line that is running."""
 
     def __init__(self, world: World) -> None:
         super().__init__(world)
@@ -71,6 +82,13 @@ class Simulation(mutable_world.MutableWorld):
         self.imported_status = world.imported_status
         self.stacks: dict[str, NodeDaemonStates] = dict(world.stacks)
         self.disks: dict[str, SbdDisk] = dict(world.disks)
+
+    def step(self) -> bool:
+        """Advance to the next event and run it; return False if there is none."""
+        if self.observer is None:
+            return super().step()
+        with self.observer.observe_event():
+            return super().step()
 
     def has_cluster_data(self, device: str) -> bool:
         """Return whether a device was initialized for SBD."""

@@ -16,6 +16,7 @@ from typing import Protocol, Self
 from hasim.core.cib import Dialect
 from hasim.core.cib.cluster_connection import ClusterConnection
 from hasim.i18n.notices import format_notice
+from hasim.simulator.linux.program_notes import ProgramNotes
 from hasim.simulator.linux.shell.tty import FollowRequest, TerminalWait, Tty
 from hasim.simulator.linux.time_formats import DAYS, MONTHS
 from hasim.util.fast_replace import replace
@@ -86,6 +87,8 @@ class ProgramContext:
     user: str = "root"
     terminal: Tty | None = None
     """The terminal, if standard input is connected to one."""
+    notes: ProgramNotes = field(default_factory=ProgramNotes)
+    """Where the program reports why it fails, and which signals it sends."""
 
     @property
     def now(self) -> float:

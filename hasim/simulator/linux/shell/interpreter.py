@@ -145,6 +145,8 @@ class ShellInterpreter:
     def _run_and_or(self, tree: syntax_tree.AndOrList, streams: CommandStreams) -> None:
         for index, (operator, pipeline) in enumerate((("", tree.first), *tree.rest)):
             if operator and (self.state.status == 0) != (operator == "&&"):
+                if operator == "&&" and (words := syntax_tree.read_literal_words(pipeline)):
+                    self.host.note_skipped(words)
                 continue
             last = index == len(tree.rest)
             is_condition = not last or pipeline.negated
@@ -193,7 +195,7 @@ class ShellInterpreter:
                 wait.filters += [(self.host, self.state, later) for later in tree.commands[index + 1 :]]
                 raise
             failed = status or failed
-            stdin = InputStream("".join(pieces))
+            stdin = InputStream("".join(pieces), is_pipe=True)
         return failed if "pipefail" in self.state.options else status
 
     def run_subshell(self, body: Callable[[ShellInterpreter, CommandStreams], int], streams: CommandStreams) -> int:
@@ -379,7 +381,23 @@ class ShellInterpreter:
         expander = self._expander(streams)
         self.substituted = 0
         words = self._unaliased(self._expand_words(tree.words, expander))
-        inner = self._redirected(tree.redirects, streams)
+        is_function = bool(words) and words[0] in self.state.functions
+        with self.host.observe_command(words, is_function=is_function) as command:
+            inner = self._redirected(tree.redirects, streams)
+            values = self._assign(tree, expander, is_permanent=not words)
+            inner = command.connect(inner, self._find_cib_file(values))
+            if words and "xtrace" in self.state.options:
+                streams.err("+ " + " ".join(words) + "\n")
+            command.status = self._call(words, values, inner) if words else self.substituted
+        return command.status
+
+    def _find_cib_file(self, values: dict[str, str]) -> str:
+        """Return the value of ``CIB_file`` for a command that has `values` added to its environment."""
+        exported = self.state.variables.get("CIB_file", "") if "CIB_file" in self.state.exported else ""
+        return values.get("CIB_file", exported)
+
+    def _assign(self, tree: syntax_tree.SimpleCommand, expander: WordExpander, *, is_permanent: bool) -> dict[str, str]:
+        """Return the values of a command's assignments. If `is_permanent`, also set them in the shell."""
         values = {}
         for assignment in tree.assignments:
             if assignment.elements is not None:
@@ -388,15 +406,11 @@ class ShellInterpreter:
                 continue
             old = self.state.variables.get(assignment.name, "") if assignment.append else ""
             values[assignment.name] = old + expander.expand_text(assignment.value)
-            if not words and assignment.name == "SECONDS" and re.fullmatch("[0-9]{1,9}", values["SECONDS"]):
+            if is_permanent and assignment.name == "SECONDS" and re.fullmatch("[0-9]{1,9}", values["SECONDS"]):
                 self.state.started = self.host.now - int(values["SECONDS"])
-            elif not words:
+            elif is_permanent:
                 self.state.assign(assignment.name, values[assignment.name])
-        if not words:
-            return self.substituted
-        if "xtrace" in self.state.options:
-            streams.err("+ " + " ".join(words) + "\n")
-        return self._call(words, values, inner)
+        return values
 
     def _expand_words(self, words: tuple[syntax_tree.Word, ...], expander: WordExpander) -> list[str]:
         """Expand a command's words. Assignments after ``local`` and similar builtins are not split into fields."""
@@ -426,7 +440,7 @@ class ShellInterpreter:
             finally:
                 self.restore(old)
                 self.state.exported -= added
-        return self.run_external(words, streams, values)
+        return self._run_program(words, streams, values)
 
     def restore(self, old: dict[str, str | None]) -> None:
         """Restore the previous values of variables. None unsets a variable."""
@@ -450,6 +464,12 @@ class ShellInterpreter:
 
     def run_external(self, words: list[str], streams: CommandStreams, values: dict[str, str] | None = None) -> int:
         """Run a program by name or path; ``values`` are variables added to its environment. Returns its exit status."""
+        values = values or {}
+        with self.host.observe_command(words) as command:
+            command.status = self._run_program(words, command.connect(streams, self._find_cib_file(values)), values)
+        return command.status
+
+    def _run_program(self, words: list[str], streams: CommandStreams, values: dict[str, str]) -> int:
         name = words[0]
         path = normalize_path(name, self.state.cwd) if "/" in name else self.find_program(name)
         entry = self.host.tree.find(path) if path else None
@@ -462,7 +482,7 @@ class ShellInterpreter:
             reason = "Is a directory" if entry.kind is FileType.DIRECTORY else "Permission denied"
             streams.err(f"{self.state.name}: {name}: {reason}\n")
             return NOT_EXECUTABLE
-        environment = {**self.state.build_environment(), **(values or {})}
+        environment = {**self.state.build_environment(), **values}
         return self.host.execute(path, words, streams, environment, self.state)
 
     def find_program(self, name: str, *, executable: bool = True) -> str:

@@ -60,6 +60,8 @@ class Redirector:
             streams.sinks[1] = streams.sinks[2] = self._open(target, append=operator == "&>>")
         else:
             streams.sinks[redirect.fd] = self._open(target, append=operator == ">>")
+            if redirect.fd == 1 and target != "/dev/null":
+                streams.redirection = operator, target
 
     def _document(self, word: Word) -> str:
         try:

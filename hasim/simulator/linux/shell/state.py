@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
 from copy import copy
 from dataclasses import dataclass, field
 from typing import Protocol
 
 from hasim.simulator.linux.filesystem import FileSystem
+from hasim.simulator.linux.program_notes import ProgramNotes
 from hasim.simulator.linux.shell.syntax_tree import Command
 from hasim.simulator.linux.shell.tty import Tty
 from hasim.util.execution_budget import spend
@@ -24,6 +26,7 @@ class InputStream:
     place: int = 0
     terminal: Tty | None = None
     """The terminal, if the stream is connected to one."""
+    is_pipe: bool = False
 
     def peek(self) -> str:
         """Return the remaining text without consuming it."""
@@ -63,6 +66,8 @@ class CommandStreams:
 
     stdin: InputStream
     sinks: dict[int, Sink]
+    redirection: tuple[str, ...] = ()
+    """The operator and the file with which the command itself has redirected its standard output."""
 
     @property
     def out(self) -> Sink:
@@ -152,6 +157,18 @@ class ShellState:
         return {**inherited, "PWD": self.cwd}
 
 
+@dataclass
+class RunningCommand:
+    """A simple command while it runs. The shell sets its exit status, and a subclass can record it."""
+
+    status: int = 0
+    notes: ProgramNotes = field(default_factory=ProgramNotes)
+
+    def connect(self, streams: CommandStreams, cib_file: str) -> CommandStreams:
+        """Return the streams to run the command with, given its redirected streams and its ``CIB_file``."""
+        return streams
+
+
 class ShellHost(Protocol):
     """The machine that the shell runs on."""
 
@@ -175,6 +192,12 @@ class ShellHost(Protocol):
         state: ShellState,
     ) -> int:
         """Run the program at ``path`` and return its exit status; ``arguments`` begin with its name."""
+
+    def observe_command(self, words: list[str], *, is_function: bool = False) -> AbstractContextManager[RunningCommand]:
+        """Return a context that encloses the redirections and the run of a simple command."""
+
+    def note_skipped(self, words: list[str]) -> None:
+        """Note that a command after ``&&`` did not run."""
 
     def explain_missing(self, command: str) -> str:
         """Return a hint for a command that was not found; raise Unsupported for a real program that hasim lacks."""

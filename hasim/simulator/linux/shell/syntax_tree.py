@@ -238,3 +238,13 @@ def expand_file_shorthand(body: CommandList) -> CommandList:
                 command = SimpleCommand((), ((LiteralText("/usr/bin/cat"),),), (redirect,))
                 return CommandList((AndOrList(Pipeline((command,))),))
     return body
+
+
+def read_literal_words(pipeline: Pipeline) -> list[str]:
+    """Return the words of a pipeline that is one simple command, or nothing if it has anything but literal words."""
+    match pipeline.commands:
+        case [SimpleCommand(assignments=(), words=words, redirects=())]:
+            texts = [[part.text for part in word if isinstance(part, LiteralText)] for word in words]
+            if list(map(len, texts)) == list(map(len, words)):
+                return ["".join(parts) for parts in texts]
+    return []

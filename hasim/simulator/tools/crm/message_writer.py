@@ -51,6 +51,8 @@ class CrmMessageWriter:
 
     def write_message(self, message: Diagnostic) -> None:
         """Write a message with its severity and, if known, its input line number."""
+        if message.level is Severity.ERROR:
+            self.context.notes.refuse(message.reason, *message.names)
         color = self.colored and not message.line
         level = f"\x1b[{_COLORS[message.level]}m{message.level}\x1b[0m" if color else message.level
         place = f"{message.line}: " if message.line else ""

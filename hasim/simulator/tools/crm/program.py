@@ -31,7 +31,7 @@ Without a subcommand crm reads lines: from standard input, or from the file that
 
 def run(context: ProgramContext, arguments: list[str], root: CommandLevel) -> int:
     """Run crm with the given arguments and return its exit status."""
-    options, words = _split(arguments)
+    options, words = split_arguments(arguments)
     try:
         parsed = parse_args(OPTIONS, options)
     except UsageError as error:
@@ -91,7 +91,7 @@ def _format_unpack_error(count: int) -> str:
     return few if count < 2 else "too many values to unpack (expected 2)"
 
 
-def _split(arguments: list[str]) -> tuple[list[str], list[str]]:
+def split_arguments(arguments: list[str]) -> tuple[list[str], list[str]]:
     """Split the arguments into crm's own options and the command, which starts at the first non-option."""
     index = 0
     valued = [

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from hasim.simulator.linux.program_notes import Refusal
+
 CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"
 
 
@@ -11,9 +13,17 @@ class PcsError(Exception):
     On a simulated node, `hint` follows as a line of advice from hasim.
     """
 
+    reason = Refusal.OTHER
+
     def __init__(self, message: str, hint: str = "") -> None:
         super().__init__(message)
         self.hint = hint
+
+
+class PcsExistsError(PcsError):
+    """Raised when what a command would add is already there."""
+
+    reason = Refusal.ALREADY_EXISTS
 
 
 class PcsExit(Exception):

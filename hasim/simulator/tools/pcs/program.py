@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import dropwhile
 
 from hasim.core.cib import Unsupported
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program
 from hasim.simulator.tools.common.cib_file import EMPTY_CIB, CibFile
@@ -26,6 +27,7 @@ def pcs(context: ProgramContext, arguments: list[str]) -> int:
     except Unsupported as refusal:
         if not Invocation(context, {}).is_tolerant:
             raise
+        context.notes.refuse(Refusal.NOT_SIMULATED)
         # An imported script must report the line and continue, instead of ending here.
         return context.fail(f"Error: {refusal}")
     if status == 1 and (spelling := release.find_spelling(_format_command(arguments))):
@@ -79,6 +81,7 @@ def _run_on_target(context: ProgramContext, options: dict[str, str], words: list
     try:
         text = context.files.read(path)
     except OSError:
+        context.notes.refuse(Refusal.MISSING_CIB_FILE, name)
         try:
             context.files.write(path, text := EMPTY_CIB)
         except OSError as error:
@@ -110,6 +113,7 @@ def _dispatch(context: ProgramContext, options: dict[str, str], words: list[str]
             raise PcsError("Cannot use '-f' together with '--wait'")
         command.function(run, rest)
     except PcsError as failure:
+        context.notes.refuse(failure.reason)
         return context.fail(f"Error: {failure}" + (f"\n{failure.hint}" if failure.hint and context.node else ""))
     except PcsUsageError as fault:
         return _report_usage_error(context, command, fault)

@@ -27,7 +27,8 @@ from hasim.simulator.stack.agents.script import ScratchCluster, ScriptCommand, S
 from hasim.simulator.stack.daemons.executor import INSUFFICIENT_PRIVILEGES
 from hasim.simulator.stack.world import Simulation
 from hasim.simulator.tools.runtime.live_access import NodeContext
-from hasim.simulator.tools.runtime.shell_runner import MachineHost, describe_refusal, make_login_state
+from hasim.simulator.tools.runtime.program_recorder import describe_refusal
+from hasim.simulator.tools.runtime.shell_runner import MachineHost, make_login_state
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_execution, spend
 
 T = TypeVar("T")

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, replace
+from contextlib import AbstractContextManager, nullcontext, suppress
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, TypeVar
 
@@ -21,6 +21,7 @@ from hasim.simulator.linux.filesystem import FileSystem, normalize_path
 from hasim.simulator.linux.machine import LoginShell, PowerState
 from hasim.simulator.linux.network.reachability import ConnectFailure
 from hasim.simulator.linux.packages.agent_files import MODEL_RUNNER
+from hasim.simulator.linux.program_notes import ProgramNotes, Refusal
 from hasim.simulator.linux.programs import module_index as _table  # noqa: F401 (registers the base system's programs)
 from hasim.simulator.linux.programs import registry
 from hasim.simulator.linux.programs.machine_context import MachineFiles, PowerLostError
@@ -30,7 +31,16 @@ from hasim.simulator.linux.shell.background import start_background
 from hasim.simulator.linux.shell.interpreter import NOT_EXECUTABLE, ShellInterpreter
 from hasim.simulator.linux.shell.missing_commands import explain_missing_command
 from hasim.simulator.linux.shell.scripts import BadInterpreterError, parse_shebang, prepare_script
-from hasim.simulator.linux.shell.state import NAME, CommandStreams, InputStream, ShellExit, ShellState, Sink, collect
+from hasim.simulator.linux.shell.state import (
+    NAME,
+    CommandStreams,
+    InputStream,
+    RunningCommand,
+    ShellExit,
+    ShellState,
+    Sink,
+    collect,
+)
 from hasim.simulator.linux.shell.tty import FollowRequest, TerminalInterrupt, TerminalWait, Tty, WaitingProcess
 from hasim.simulator.linux.shell.typed_lines import expand_history, format_paste_hint
 from hasim.simulator.linux.shell.word_parser import UnsupportedSyntaxError
@@ -41,6 +51,15 @@ from hasim.simulator.tools.common.cib_file import CibFile, MissingCibFile
 from hasim.simulator.tools.crm.language.agents import use_node_agents
 from hasim.simulator.tools.runtime.live_access import LiveClusterConnection, NodeContext
 from hasim.simulator.tools.runtime.model_runner import run_model
+from hasim.simulator.tools.runtime.program_recorder import (
+    CONNECTION_LOST,
+    INTERRUPTED,
+    REFUSED,
+    UNUSABLE,
+    ProgramRecorder,
+    describe_refusal,
+)
+from hasim.simulator.tools.runtime.program_runs import ProgramRun
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, charge_work, limit_execution, spend
 
 T = TypeVar("T")
@@ -63,12 +82,6 @@ def get_exit_latency(program: str) -> float:
     return _EXIT_SECONDS.get(program, 0.0)
 
 
-REFUSED = 3
-"""The exit status of a command that uses a feature that is not simulated."""
-UNUSABLE = 78
-"""The exit status of a tool that is given an unusable configuration."""
-CONNECTION_LOST = 255
-INTERRUPTED = 130
 _PROGRAM_COST = 150
 """The execution budget cost of running a program."""
 _CLUSTER_TOOL_COST = 2_000
@@ -110,6 +123,8 @@ class CommandResult:
     stdout: str = ""
     stderr: str = ""
     exit: int = 0
+    programs: tuple[ProgramRun, ...] = field(default=(), compare=False)
+    """The record of each program that the line ran. It is for hasim's own use, and may change."""
 
     _repr_pretty_ = display_text
 
@@ -142,6 +157,7 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
         streams.sinks = {number: _tee(sink, terminal.screen) for number, sink in streams.sinks.items()}
         terminal.outputs = [streams.out]
         terminal.snapshot = partial(_list_components, sim)
+    recorder = sim.observer = ProgramRecorder(sim)
     try:
         with limit_execution():
             if line != typed:
@@ -159,9 +175,11 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
     except TerminalWait as wait:
         assert terminal is not None
         terminal.wait, status = wait.with_traceback(None), 0
+    finally:
+        sim.observer = None
     if sim.machines[node].on:
         _save_state(sim, node, state, status)
-    return CommandResult("".join(out), "".join(err), status)
+    return CommandResult("".join(out), "".join(err), status, tuple(recorder.runs))
 
 
 def _tee(sink: Sink, pieces: list[str]) -> Sink:
@@ -219,7 +237,13 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
 
 def has_lost_connection(result: CommandResult) -> bool:
     """Return whether a machine went down under a command, which may be what the command was meant to do."""
-    return "closed by remote host" in result.stderr
+    return any(program.is_connection_lost for program in result.programs)
+
+
+def has_failed(result: CommandResult) -> bool:
+    """Return whether a command line failed. A query may answer with its exit status, as a fence agent does."""
+    is_answer = result.stdout and not result.stderr and not any(program.refusal for program in result.programs)
+    return result.exit != 0 and not is_answer and not has_lost_connection(result)
 
 
 def format_connection_lost(host: str) -> str:
@@ -262,12 +286,6 @@ def run_text(
     except PowerLostError:
         streams.err(format_connection_lost(node))
         return CONNECTION_LOST
-
-
-def describe_refusal(refusal: Exception) -> str:
-    """Return the one-line message for an unsupported feature or an unusable configuration."""
-    text = " ".join(str(refusal).split())
-    return text if isinstance(refusal, CibError) else f"not simulated by hasim: {text}"
 
 
 def write_file(sim: Simulation, node: str, path: str, text: str) -> None:
@@ -389,9 +407,31 @@ class MachineHost:
         """Start a program in the background and return its process ID."""
         return self.run_once("&", partial(start_background, self.sim, self.node, arguments))
 
+    @property
+    def _recorder(self) -> ProgramRecorder | None:
+        observer = self.sim.observer
+        return observer if isinstance(observer, ProgramRecorder) else None
+
+    @property
+    def _notes(self) -> ProgramNotes:
+        return self._recorder.notes if self._recorder else ProgramNotes()
+
+    def observe_command(self, words: list[str], *, is_function: bool = False) -> AbstractContextManager[RunningCommand]:
+        """Return a context that encloses a simple command, and records it if the user typed it."""
+        if self._recorder is None:
+            return nullcontext(RunningCommand())
+        return self._recorder.observe_command(self.node, words, is_function=is_function)
+
+    def note_skipped(self, words: list[str]) -> None:
+        """Note that a command after ``&&`` did not run."""
+        if self._recorder:
+            self._recorder.note_skipped(self.node, words)
+
     def explain_missing(self, command: str) -> str:
         """Return a hint for an unknown command. Raises Unsupported for a real program that is not simulated."""
-        return explain_missing_command(self.sim.machines[self.node], command)
+        hint = explain_missing_command(self.sim.machines[self.node], command)
+        self._notes.refuse(Refusal.UNKNOWN_PROGRAM, command)
+        return hint
 
     def run_text(self, node: str, text: str, state: ShellState, streams: CommandStreams) -> int:
         """Run shell text in a subshell that a program starts, on this or another machine."""
@@ -484,6 +524,7 @@ class MachineHost:
         if environment["CIB_file"] == "-" and "<cib" in stdin:
             return CibFile(stdin), path  # As in Pacemaker, a change is written to a file named "-".
         if not self.tree.is_file(path):
+            self._notes.refuse(Refusal.MISSING_CIB_FILE, environment["CIB_file"])
             return MissingCibFile(), path
         return CibFile(self.tree.read(path, decompress=path.endswith(".bz2"))), path
 
@@ -518,6 +559,7 @@ class MachineHost:
             cwd=state.cwd,
             timezone=get_timezone(resolve_tz_variable(environment.get("TZ", sim.timezone))),
             terminal=streams.stdin.terminal,
+            notes=self._notes,
             sim=sim,
             disk=disk,
             shell=state,

@@ -9,6 +9,7 @@ from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.events import FreezeRequested
 from hasim.simulator.linux.process import SIGNALS, STOP, TERM, Process
 from hasim.simulator.linux.process import kill as send
+from hasim.simulator.linux.program_notes import SentSignal
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import (
     CommandUsageError,
@@ -349,6 +350,7 @@ def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
     if process is None:
         return False
     if pid != 1:
+        context.notes.signals.append(SentSignal(signal, process.name, pid))
         send(context.sim, context.node, pid, signal)
         context.check_power()
     return True

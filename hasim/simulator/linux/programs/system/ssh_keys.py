@@ -6,6 +6,7 @@ from base64 import b64encode
 from hashlib import sha256
 
 from hasim.simulator.linux.network.reachability import resolve
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command, getopt, read
 from hasim.simulator.linux.programs.system.ssh import KEY_DIRECTORY, FenceDeviceLoginError, connect_to_host
@@ -53,6 +54,9 @@ def ssh_copy_id(context: MachineContext, arguments: list[str]) -> int:
     paths = [f"{path.removesuffix('.pub')}.pub" for path in (parsed.get("i"), *named) if path] or defaults
     if not paths:
         raise CommandUsageError("/usr/bin/ssh-copy-id: ERROR: No identities found")
+    private_key = paths[0].removesuffix(".pub")
+    if not context.tree.exists(context.resolve_path(private_key)):
+        context.notes.refuse(Refusal.MISSING_KEY, private_key)
     key = read(context, paths[0])
     try:
         node = connect_to_host(context, host).node

@@ -13,6 +13,7 @@ from hasim.simulator.linux.network.interface_limits import reject_changed_settin
 from hasim.simulator.linux.packages.spellings import is_skipped_unit, reject_skipped_package
 from hasim.simulator.linux.power import power_off, power_reset, shut_down
 from hasim.simulator.linux.process import TERM, kill
+from hasim.simulator.linux.program_notes import Refusal, SentSignal
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt
 from hasim.simulator.linux.programs.system.unit_status import print_status
@@ -158,6 +159,7 @@ def _change(context: MachineContext, parsed: ParsedOptions, verb: str, names: li
             waited.append(name)
         except systemd.UnknownUnitError:
             status = 5
+            context.notes.refuse(Refusal.UNKNOWN_UNIT, name)
             context.err(f"Failed to {verb} {name}: {_format_missing_unit(context, name, verb)}\n")
         except systemd.MaskedUnitError:
             status = 1
@@ -213,6 +215,7 @@ def _report(context: MachineContext, name: str) -> int:
     outcome = systemd.get_state(context.machine, name).outcome
     if outcome == "done":
         return 0
+    context.notes.refuse(Refusal.JOB_FAILED, name)
     old = context.dialect.has_systemd_219
     journal = "-xe" if old else f"-xeu {name}"
     if outcome == "dependency":
@@ -257,10 +260,12 @@ def _kill(context: MachineContext, parsed: ParsedOptions, verb: str, names: list
     from hasim.simulator.linux.programs.system.processes import parse_signal
 
     signal = parse_signal(parsed.get_either("s", "signal") or "TERM")
+    signal = TERM if signal is None else signal
     for name in names:
         for process in [p for p in context.machine.processes.by_pid.values() if p.unit == name]:
             if context.machine.find_process(process.pid):
-                kill(context.sim, context.node, process.pid, TERM if signal is None else signal)
+                context.notes.signals.append(SentSignal(signal, process.name, process.pid))
+                kill(context.sim, context.node, process.pid, signal)
                 context.check_power()
     return 0
 

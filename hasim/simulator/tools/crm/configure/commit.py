@@ -8,6 +8,7 @@ from collections.abc import Collection
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.edits.patchset import PatchError, apply_patchset, create_patchset
 from hasim.core.cib.schema.integrity import find_schema_violations
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.crm.configure.selection import build_partial_cib
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib, Key
@@ -62,9 +63,10 @@ def _format_verify_line(line: str, indent: int) -> str:
 
 def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
     """Run crm_verify and crm's own checks on the `chosen` objects, and return False if there are errors."""
-    lines, status = verify_configuration(
-        Cib(build_partial_cib(draft, draft.inventory.items, ())), shell.context.dialect
-    )
+    cib = Cib(build_partial_cib(draft, draft.inventory.items, ()))
+    lines, status = verify_configuration(cib, shell.context.dialect)
+    if status not in (0, 1) and not _is_valid(cib):
+        shell.context.notes.refuse(Refusal.INVALID_XML)
     shown = [line for line in lines if line and not (shell.context.dialect.has_crmsh_2 and "warning:" in line)]
     for number, line in enumerate(shown):
         if number and shell.context.dialect.has_crmsh_2:

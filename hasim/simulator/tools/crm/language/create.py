@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from hasim.core.cib import Element, write_xml_line
 from hasim.i18n.notices import format_notice
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.crm.language import constraint_references, object_kinds
 from hasim.simulator.tools.crm.language.agents import get_agent, get_agent_name, is_imported_stub
 from hasim.simulator.tools.crm.language.delete import remove
@@ -110,7 +111,7 @@ def complete_element(draft: DraftCib, element: Element, old: Element | None) -> 
 
 def _report_missing(draft: DraftCib, missing: list[str], owner: str) -> None:
     for id_ in missing:
-        draft.messages.error(f"{owner} refers to missing object {id_}")
+        draft.messages.error(f"{owner} refers to missing object {id_}", reason=Refusal.MISSING_MEMBER, names=(id_,))
 
 
 def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Element) -> bool:
@@ -121,7 +122,8 @@ def add(draft: DraftCib, kind: object_kinds.ObjectKind, id_: str, element: Eleme
         # Deleting an object of another kind would not be a correction, and crm refuses to delete a running resource.
         key = "existing.crm-resource" if kind.keyword == "primitive" else "existing.crm"
         hint = format_notice(key, id=id_) if present.kind.keyword == kind.keyword != "node" else ""
-        draft.messages.error(f"{id_}: id is already in use" if draft.dialect.has_crmsh_2 else error, hint)
+        text = f"{id_}: id is already in use" if draft.dialect.has_crmsh_2 else error
+        draft.messages.error(text, hint)
         return False
     label = id_ if kind.keyword == "fencing_topology" else f"{kind.keyword}:{id_}"
     if not _check_members_unused(draft, element, id_, label):
@@ -153,7 +155,9 @@ def _check_members_unused(draft: DraftCib, element: Element, id_: str, label: st
     for child in object_kinds.list_child_resources(element):
         item = draft.inventory.find_resource(child.id)
         if item is not None and item.parent is not None and item.parent.id != id_:
-            draft.messages.error(f"Cannot create {label}: Child {item} already in {item.parent}")
+            draft.messages.error(
+                f"Cannot create {label}: Child {item} already in {item.parent}", reason=Refusal.ALREADY_EXISTS
+            )
             return False
     return True
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from hasim.simulator.linux.program_notes import Refusal
+
 
 class Severity(StrEnum):
     """The severity of a message."""
@@ -23,6 +25,9 @@ class Diagnostic:
     line: int = 0
     hint: str = ""
     """A line of advice from hasim, which follows the message on a simulated node."""
+    reason: Refusal = Refusal.OTHER
+    names: tuple[str, ...] = ()
+    """For an error, what its `reason` concerns."""
 
 
 class DiagnosticList(list[Diagnostic]):
@@ -31,9 +36,9 @@ class DiagnosticList(list[Diagnostic]):
     line = 0
     """The current input line number, which is attached to new messages."""
 
-    def error(self, text: str, hint: str = "") -> None:
+    def error(self, text: str, hint: str = "", *, reason: Refusal = Refusal.OTHER, names: tuple[str, ...] = ()) -> None:
         """Add an error."""
-        self.append(Diagnostic(Severity.ERROR, text, self.line, hint))
+        self.append(Diagnostic(Severity.ERROR, text, self.line, hint, reason, names))
 
     def warning(self, text: str) -> None:
         """Add a warning."""

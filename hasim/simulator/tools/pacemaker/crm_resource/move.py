@@ -10,6 +10,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.dates import add_period
 from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.scheduler.model import Clone, Group, Node, Resource
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.pacemaker.crm_resource.invocation import (
     EXISTS,
@@ -111,6 +112,7 @@ def _require_movable(run: Invocation) -> Resource:
 
 
 def _is_already_there(run: Invocation) -> ToolError:
+    run.context.notes.refuse(Refusal.ALREADY_EXISTS)
     if run.dialect.uses_legacy_messages:
         return ToolError("Error performing operation: Situation already as requested", 0)
     return ToolError("crm_resource: Error performing operation: Requested item already exists", EXISTS)

@@ -8,6 +8,7 @@ from hasim.core.cib import Unsupported
 from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.accounts import check_password
 from hasim.simulator.linux.network.firewall import describe_bypass
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.pcs.cluster import pcsd_client
 from hasim.simulator.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes
 from hasim.simulator.tools.pcs.cluster.pcsd_client import KnownHost, PcsdError, get_known_hosts, get_simulation
@@ -94,6 +95,7 @@ def authenticate_hosts(run: Invocation, names: Sequence[str], addresses: Mapping
         try:
             target = pcsd_client.connect_pcsd(run, name, host)
         except PcsdError:
+            run.context.notes.refuse(Refusal.UNREACHABLE, name)
             run.error(f"Unable to communicate with {name}")
             continue
         # pcsd accepts only members of the haclient group, and root is not a member.

@@ -23,7 +23,7 @@ from hasim.simulator.tools.pcs.cluster.pcsd_client import get_simulation, log_in
 from hasim.simulator.tools.pcs.cluster.qdevice import SERVICE_WORDS, is_initialized
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.error_messages import format_invalid_value, format_missing_options
-from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.simulator.tools.pcs.errors import PcsError, PcsExistsError, PcsUsageError
 from hasim.simulator.tools.pcs.invocation import Invocation
 
 _OPTIONS = "--force --skip-offline"
@@ -44,7 +44,7 @@ def add(run: Invocation, words: list[str]) -> None:
     model, generic, net = groups["model"][0], parse_assignments(groups[""]), parse_assignments(groups["model"][1:])
     tree = read_conf(run)
     if _get_device(tree).keys.get("model"):
-        raise PcsError("quorum device is already defined")
+        raise PcsExistsError("quorum device is already defined")
     if model != "net":
         raise PcsError(format_invalid_value("model", model, "'net'"))
     if missing := [name for name in ("algorithm", "host") if name not in net]:

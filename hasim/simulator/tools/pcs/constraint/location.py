@@ -21,7 +21,7 @@ from hasim.simulator.tools.pcs.constraint.validation import (
     is_score,
     warn_about_positional_score,
 )
-from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
+from hasim.simulator.tools.pcs.errors import PcsError, PcsExistsError, PcsUsageError
 from hasim.simulator.tools.pcs.ids import collect_used_ids, find_id_error, make_unique_id, sanitize_id
 from hasim.simulator.tools.pcs.invocation import FORCE, Invocation, format_quoted_list
 from hasim.simulator.tools.pcs.lookup import find_node
@@ -272,7 +272,7 @@ def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
                 f"    {line}" for rule in constraint.all("rule") for line in format_rule_details(rule, with_ids=True)
             ]
         text = "\n".join(lines)
-        raise PcsError(f"duplicate constraint already exists{FORCE}\n{text}")
+        raise PcsExistsError(f"duplicate constraint already exists{FORCE}\n{text}")
 
 
 @command(

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.constraint.config_text import format_set_constraint
@@ -153,6 +154,7 @@ def _reject_duplicate(run: Invocation, cib: Cib, element: Element) -> None:
     if same:
         listed = [f"  {format_set_constraint(constraint, with_ids=True)}" for constraint in same]
         run.err("\n".join(["Duplicate constraints:", *listed]))
+        run.context.notes.refuse(Refusal.ALREADY_EXISTS)
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hasim.core.cib import Cib, Element
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint.config_text import format_ticket
@@ -73,6 +74,7 @@ def _check_duplicates(run: Invocation, cib: Cib, element: Element) -> None:
     if same:
         lines = [f"  {format_ticket(constraint, with_ids=True)}" for constraint in same]
         run.err("\n".join(["Duplicate constraints:", *lines]))
+        run.context.notes.refuse(Refusal.ALREADY_EXISTS)
         run.error_unless_forced("duplicate constraint already exists")
         run.raise_if_failed()
 

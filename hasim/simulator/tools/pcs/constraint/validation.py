@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import split_option
-from hasim.simulator.tools.pcs.errors import PcsError
+from hasim.simulator.tools.pcs.errors import PcsError, PcsExistsError
 from hasim.simulator.tools.pcs.ids import collect_used_ids, find_id_error
 from hasim.simulator.tools.pcs.invocation import FORCE, Invocation
 from hasim.simulator.tools.pcs.lookup import find_parent_bundle, find_parent_clone, find_resource
@@ -57,7 +57,7 @@ def check_new_id(cib: Cib, id: str, description: str = "constraint id") -> None:
     if problem:
         raise PcsError(problem)
     if id in collect_used_ids(cib):
-        raise PcsError(f"id '{id}' is already in use, please specify another one")
+        raise PcsExistsError(f"id '{id}' is already in use, please specify another one")
 
 
 def parse_options(words: list[str]) -> list[tuple[str, str]]:
@@ -69,7 +69,7 @@ def reject_duplicates(run: Invocation, same: Mapping[str, str]) -> None:
     """Raise PcsError, unless forced, if duplicate constraints exist. `same` maps their IDs to their descriptions."""
     if same and not run.force:
         lines = "\n".join(f"  {text}" for text in same.values())
-        raise PcsError(f"duplicate constraint already exists{FORCE}\n{lines}")
+        raise PcsExistsError(f"duplicate constraint already exists{FORCE}\n{lines}")
 
 
 def add_constraint(cib: Cib, element: Element) -> Cib:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.schema.integrity import find_schema_violations
+from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.pcs import lookup
 from hasim.simulator.tools.pcs.command_registry import command
 from hasim.simulator.tools.pcs.errors import PcsError, PcsUsageError
@@ -102,6 +103,7 @@ def _check_members(run: Invocation, cib: Cib, group: Element, resources: list[El
     else:
         twice = sorted(set(ids) & set(inside))
         if twice:
+            run.context.notes.refuse(Refusal.ALREADY_EXISTS)
             plural = len(twice) > 1
             run.error(
                 f"Cannot add resource{'s' * plural} {format_quoted_list(twice)}, "

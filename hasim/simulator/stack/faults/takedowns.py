@@ -1,0 +1,63 @@
+"""Find the resources that a program takes down without the cluster's knowledge."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from hasim.simulator.linux.machine import Machine
+from hasim.simulator.stack.primitive_lookup import list_primitives
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances
+from hasim.simulator.stack.status.records import OperationResultRecord, OperationStartRecord
+from hasim.simulator.stack.status.service_availability import ServicePart, read_part
+from hasim.simulator.stack.world import Simulation
+
+
+class TakedownWatch:
+    """Watches the machines that one program has changed. `victims` has each primitive that died, with its node."""
+
+    def __init__(self, sim: Simulation) -> None:
+        self.victims: list[tuple[str, str]] = []
+        self._sim = sim
+        self._record_count = len(sim.records)
+        self._alive: dict[str, tuple[Machine, list[ServicePart]]] = {}
+
+    def watch(self, machines: Mapping[str, Machine]) -> None:
+        """Start watching machines, given their states before the program's first change."""
+        for name, machine in machines.items():
+            if name not in self._alive and machine.on:
+                self._alive[name] = machine, [part for part in self._iter_parts() if _is_alive(part, machine)]
+
+    def update(self) -> None:
+        """Add the primitives that have died since the last call, on machines that stayed on."""
+        for node, (old, parts) in self._alive.items():
+            machine = self._sim.machines.get(node)
+            if machine is None or not machine.on or machine.booted != old.booted:
+                continue
+            for part in [part for part in parts if not _is_alive(part, machine)]:
+                parts.remove(part)
+                if not self._has_cluster_operated(part.id, node):
+                    self.victims.append((part.id, node))
+
+    def _iter_parts(self) -> Iterator[ServicePart]:
+        sim = self._sim
+        cib = get_current_cib(sim)
+        if cib is None:
+            return
+        instances = read_unique_instances(cib, int(sim.now), sim.timezone)
+        for primitive in list_primitives(cib):
+            part = read_part(sim, cib, primitive, instances.get(primitive.id, ()))
+            if part and not part.agent.in_executor:  # A fence device has no process.
+                yield part
+
+    def _has_cluster_operated(self, resource: str, node: str) -> bool:
+        """Return whether the cluster stopped or migrated a primitive while the program waited."""
+        return any(
+            isinstance(record, OperationStartRecord | OperationResultRecord)
+            and (record.resource.partition(":")[0], record.node) == (resource, node)
+            and record.operation != "monitor"
+            for record in self._sim.records[self._record_count :]
+        )
+
+
+def _is_alive(part: ServicePart, machine: Machine) -> bool:
+    return part.is_running(machine) and part.is_serving(machine)

@@ -1,0 +1,75 @@
+"""The simulator's record of each program that a command line ran."""
+
+import pytest
+
+from hasim import Session
+from hasim.simulator.linux.process import CONT, STOP
+from hasim.simulator.linux.program_notes import Refusal
+from hasim.simulator.tools.runtime.shell_runner import has_failed, has_lost_connection
+
+
+def run(line, node="node1"):
+    return Session("tutorial").run(node, line)
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "crm resource stop nosuch",
+        "crm res stop nosuch 2>&1",
+        "sudo /usr/sbin/crm -w resource stop nosuch 2>/dev/null",
+        "ssh node1 \"sh -c 'crm res stop nosuch'\"",
+        "f() { crm resource stop $1; }; f nosuch",
+    ],
+)
+def test_spellings_have_one_record(line):
+    result = run(line, "node2" if "ssh" in line else "node1")
+    (program,) = result.programs
+    assert (program.node, program.command, program.resolved.operands) == ("node1", "crm resource stop", ("nosuch",))
+    assert (program.status, program.refusal, program.has_intervened) == (1, Refusal.OTHER, False)
+    assert "nosuch" in program.errors
+    assert has_failed(result)
+
+
+@pytest.mark.parametrize(
+    ("line", "refusal", "names"),
+    [
+        ("systemctl start nosuch | cat", Refusal.UNKNOWN_UNIT, ("nosuch.service",)),
+        ("crm configure group g nosuch", Refusal.MISSING_MEMBER, ("nosuch",)),
+        ("crm resource move web node1", Refusal.ALREADY_EXISTS, ()),
+        ("sytemctl start httpd", Refusal.UNKNOWN_PROGRAM, ("sytemctl",)),
+        ("systemctl isolate rescue", Refusal.NOT_SIMULATED, ()),
+        ("CIB_file=copy.xml cibadmin -Q", Refusal.MISSING_CIB_FILE, ("copy.xml",)),
+        ("echo x > /no/such", Refusal.OTHER, ()),
+        ("grep nosuch /etc/hosts", None, ()),
+    ],
+)
+def test_refusals_have_reasons(line, refusal, names):
+    program = run(line).programs[0]
+    assert (program.refusal, program.refused_names) == (refusal, names)
+
+
+def test_only_own_changes_count():
+    programs = run("pkill -9 httpd; sleep 30; crm_mon -1; echo x > /tmp/x").programs
+    assert [program.has_intervened for program in programs] == [True, False, False, True]
+    assert [program.victims for program in programs] == [(("httpd", "node1"),), (), (), ()]
+    assert programs[-1].format_line() == "echo x > /tmp/x"
+
+
+def test_what_the_cluster_stops_is_no_victim():
+    assert run("systemctl stop pacemaker").programs[0].victims == ()
+
+
+def test_signals_are_recorded_by_number():
+    programs = run("pkill -19 httpd; killall -s SIGCONT httpd").programs
+    assert [{signal.number for signal in program.signals} for program in programs] == [{STOP}, {CONT}]
+
+
+def test_skipped_commands_are_recorded():
+    (program,) = run("crm resource stop nosuch && crm res start web").programs
+    assert [skipped.command for skipped in program.skipped] == ["crm resource start"]
+
+
+def test_only_a_machine_that_goes_down_loses_the_connection():
+    assert has_lost_connection(run("ssh node2 reboot -f 2>&1"))
+    assert not has_lost_connection(run("echo closed by remote host >&2"))
