@@ -4,8 +4,6 @@ python benchmarks/checkpoints.py [LESSON_NUMBER ...]
 
 Before each cell, a node loses power. The cells are visited in random order. The exit status is 1 if a return exceeds
 the limit. "Background" is the work that the kernel does in small pieces while the learner reads the first section.
-"Skipped cells" is the longest time spent on running earlier cells that define a cell's variables. It depends on the
-lesson's own code, such as a parameter sweep, so the limit does not apply to it.
 """
 
 from __future__ import annotations
@@ -51,22 +49,21 @@ def measure_lesson(name: str) -> float:
         follower = kernel.CURRENT.lesson
         assert isinstance(follower, LessonFollower)
         background = measure_ms(lambda: all(True for _ in iter(follower.compute_checkpoint, False)))
-        returns, skipped = [], []
+        returns = []
         for cell in random.Random(1).sample(cells, len(cells)):
             if cell.uses_lesson_cluster:
                 lesson.session.power(lesson.session.nodes[0], on=False)
                 with impersonate_cell(cell.id), capture_output():
-                    skipped.append(measure_ms(partial(follower.define_names, cells.index(cell))))
                     returns.append(measure_ms(partial(follower.enter_cell, cell.source)))
     median = statistics.median(returns)
-    print(f"{name:18}{setup:8.0f}{background:12.0f}{max(skipped):15.0f}{median:15.0f}{max(returns):16.0f}")
+    print(f"{name:18}{setup:8.0f}{background:12.0f}{median:15.0f}{max(returns):16.0f}")
     return max(returns)
 
 
 def main() -> int:
     """Measure the given lessons, or all of them."""
     names = [each.name for each in LESSONS if each.setups and (str(each.number) in sys.argv or not sys.argv[1:])]
-    print("CPU time in ms      Set-up  Background  Skipped cells  Median return  Slowest return")
+    print("CPU time in ms      Set-up  Background  Median return  Slowest return")
     return int(max(map(measure_lesson, names)) > LIMIT_MS)
 
 

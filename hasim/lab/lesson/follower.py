@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import builtins
 import os
 import sys
 from collections.abc import Callable, Iterator, Sequence
@@ -13,7 +12,6 @@ from functools import cache, partial
 from html import escape
 from itertools import count
 from pathlib import Path
-from symtable import symtable
 from typing import Any, Final, NamedTuple, Protocol
 from weakref import WeakValueDictionary
 
@@ -180,9 +178,8 @@ class LessonFollower:
         self.schedule_checkpoints()
 
     def _move_to_cell(self, index: int) -> None:
-        """Make a cell the lesson's current one, with its names and its cluster."""
+        """Make a cell the lesson's current one, with its cluster."""
         self.last_index = index
-        self.define_names(index)
         self._select_cluster(index)
 
     def _prepare_cluster(self, index: int) -> bool:
@@ -493,23 +490,6 @@ class LessonFollower:
         static_copy.display(box)
         self._notice = box, static_copy
 
-    def define_names(self, index: int) -> None:
-        """Run the skipped cells of a built-in lesson that define variables for a cell, if they change no cluster."""
-        if self.lesson.folder is not None:  # Its recording came with the notebook, and not with hasim.
-            return
-        namespace = get_namespace()
-        defined, used = _list_names(self._cells[index].source)
-        for earlier in reversed(range(index)):
-            cell = self._cells[earlier]
-            missing = used - defined - namespace.keys() - vars(builtins).keys()
-            if not missing or not cell.uses_lesson_cluster or cell.inputs:
-                continue
-            provided, _ = _list_names(cell.source)
-            if missing & provided:
-                self.define_names(earlier)  # That cell may depend on skipped cells too.
-                with impersonate_cell(cell.id), capture_output():
-                    exec(cell.source, namespace)
-
     def schedule_checkpoints(self, delay_seconds: float = IDLE_DELAY_SECONDS) -> None:
         """Compute the remaining checkpoints while the kernel is idle, so that skipping ahead is fast."""
         if self._timer is not None:
@@ -625,13 +605,3 @@ def _index_builtin_cells(tools: str) -> dict[tuple[str, str], dict[str, Recorded
 def _open_quietly(cell: RecordedCell) -> None:
     with impersonate_cell(cell.id), capture_output():
         open_lesson_cell(cell.source)
-
-
-def _list_names(source: str) -> tuple[set[str], set[str]]:
-    """Return the global names that a cell defines and those that it uses. A cell with magics has none."""
-    try:
-        symbols = symtable(source, "cell", "exec").get_symbols()
-    except SyntaxError:
-        return set(), set()
-    defined = {symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()}
-    return defined, {symbol.get_name() for symbol in symbols if symbol.is_referenced()}

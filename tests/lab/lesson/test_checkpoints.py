@@ -1,19 +1,20 @@
 """Lesson cells start from their checkpoints, whatever the learner has done in between."""
 
+import builtins
 import os
 import random
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from itertools import cycle
 from pathlib import Path
+from symtable import symtable
 from unittest.mock import patch
 
 import pytest
 
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
-from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, LESSONS, Edition
+from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS
 from hasim.lab import kernel
-from hasim.lab.lesson.recorder import record_cells
 from hasim.lab.magics import predict
 from hasim.session import Session, SessionError
 from tests import support
@@ -173,12 +174,28 @@ def test_session_is_the_cluster_of_the_last_cell() -> None:
         assert lesson.board.session is lesson.session
 
 
-def test_skipped_cell_still_defines_its_variables() -> None:
-    cells = {"start": FAILOVER["start"], "a": "name = 'httpd'", "b": "names = [name]", "third": "board.kill(*names)"}
-    recorded = [cell for cell, _ in record_cells(LESSONS[0], Edition("en", "crm"), list(cells.items()))]
-    with patch("hasim.lab.lesson.course._read_checkpoints", return_value=recorded), open_kernel(cells) as lesson:
-        lesson.run("start", "third")
-        assert get_fail_counts(lesson.session) == {"node1": 1}
+def list_missing_names(source: str) -> set[str]:
+    """Return the global names that a cell reads, at any depth, without defining them."""
+    tables = [symtable(source, "cell", "exec")]
+    for table in tables:
+        tables += table.get_children()
+    symbols = [symbol for table in tables for symbol in table.get_symbols() if symbol.is_global()]
+    defined = {symbol.get_name() for symbol in symbols if symbol.is_assigned() or symbol.is_imported()}
+    return {symbol.get_name() for symbol in symbols} - defined - vars(builtins).keys()
+
+
+@pytest.mark.parametrize("edition", ["en", "ja", "en-pcs", "ja-pcs"])
+def test_python_cell_needs_only_the_set_up_cell(edition: str) -> None:
+    """A new kernel has the names of the set-up cell, and no others."""
+    assert list_missing_names("[size * day for size in sizes]") == {"day", "sizes"}
+    missing = {}
+    for path in (support.ROOT / "notebooks" / edition).glob("*.ipynb"):
+        cells = read_code_cells(edition, path.stem)
+        for cell_id, source in cells.items():
+            setup = next(iter(cells.values()))
+            if not source.startswith("%%") and (names := list_missing_names(f"{setup}\n{source}")):
+                missing[path.stem, cell_id] = names
+    assert missing == {}
 
 
 def find_active(session: Session) -> tuple[str, str]:
