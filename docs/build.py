@@ -34,6 +34,8 @@ EXTERNAL_PAGES = {
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changes.md",
     "benchmarks/README.md": "benchmarks.md",
+    "scripts/real_nodes/README.md": "how-to/replay-on-real-nodes.md",
+    "scripts/real_nodes/results.md": "reference/real-nodes.md",
 }
 """Maps the project's pages outside docs/ to their names on the site."""
 README_LINK = re.compile(r"\[([^\]]+)\]\(\.\./\.\./README(?:\.ja)?\.md\)")

@@ -1,4 +1,29 @@
-"""Find and run the code blocks of a Markdown page. CONTRIBUTING.md describes the markers."""
+"""Find and run the code blocks of a Markdown page.
+
+The blocks of a page run in order, in one Jupyter kernel. The working directory is a temporary folder that contains the
+tutorial cluster's configuration as ``cib.xml``. ``python`` and ``ipython`` blocks run as notebook cells, and ``bash``
+blocks run in the real shell and must succeed. A comment on the line above a block changes how it is tested. Blocks of
+any other type require one.
+
+``<!-- output -->``
+    The block is the output of the previous example. ``python -m docs.update`` fills it in.
+``<!-- excerpt -->``
+    Each line of the block, except ``...``, occurs in the output of the previous example.
+``<!-- file: NAME -->``
+    The block is saved as a file.
+``<!-- on: NODE -->``
+    The ``bash`` block runs on a simulated node of the page's ``session``.
+``<!-- exit: STATUS -->``
+    The ``bash`` block must exit with this status.
+``<!-- figure: ALT TEXT -->``
+    The block displays one figure, which the site shows below it.
+``<!-- tested by: PATH -->``
+    Another test checks the block.
+``<!-- not run: REASON -->``
+    The block cannot be run, for the stated reason.
+
+To run Python code without showing it, put it in a comment whose first line is ``<!-- setup``.
+"""
 
 from __future__ import annotations
 

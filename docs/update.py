@@ -22,7 +22,11 @@ from docs.generators import (
 )
 from scripts import ROOT
 
-PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md")), ROOT / "benchmarks" / "README.md"]
+PAGES = [
+    page
+    for pattern in ("*.md", "docs/**/*.md", "benchmarks/README.md", "scripts/real_nodes/*.md")
+    for page in sorted(ROOT.glob(pattern))
+]
 TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "tools": command_table.render_tools,
     "crm": command_table.render_crm,
@@ -32,7 +36,6 @@ TABLES: dict[str, Callable[[], Iterable[str]]] = {
     "setting-statuses": settings.render_statuses,
     "settings": settings.render_settings,
     "corosync-keys": settings.render_corosync_keys,
-    "suite": coverage.render_suite,
     "agents": coverage.render_agents,
     "import-notes": coverage.render_import_notes,
     "tool-counts": coverage.render_tool_counts,

@@ -3,7 +3,8 @@
     python -m scripts.check_expected_downtime [--histories COUNT] [DESIGN...]
 
 The failures are unrealistically frequent, so that the histories reach the rare states. The exit status is 1 if a
-difference exceeds three standard errors.
+difference exceeds three standard errors. The figures in ``docs/explanation/accuracy.md`` are from 600 histories of the
+designs with a threshold of 1 or 2, from 100 of the four designs after those, and from 150 of the others.
 """
 
 from __future__ import annotations

@@ -155,20 +155,26 @@ def test_coverage_page_includes_entire_suite() -> None:
     assert available <= coverage.cases()
 
 
-@pytest.mark.parametrize("name", ["README.md", "README.ja.md", "CHANGELOG.md", "docs/index.md", "docs/index-ja.md"])
-def test_summaries_quote_current_figures(name: str) -> None:
+def test_accuracy_page_quotes_current_figures() -> None:
     accuracy = (DOCS / "explanation" / "accuracy.md").read_text(encoding="utf-8")
-    results = (DOCS / "reference" / "real-nodes.md").read_text(encoding="utf-8")
+    results = (ROOT / "scripts" / "real_nodes" / "results.md").read_text(encoding="utf-8")
     verified = re.findall(r"(?m)^\| `([\w-]+)` \| Verified.* \| Verified", results)
     figures = [
-        (min(len(names) for names in conformance.load_baseline().values()), len(coverage.cases())),
+        count_suite_matches(),
         (sum(lesson.name in verified for lesson in LESSONS), len(LESSONS)),
         (int(re.findall(r"incidents, (\d+) have been replayed", results)[0]), len(list_incident_ids())),
     ]
     assert [figure for figure in figures if "| {} of {} ".format(*figure) not in accuracy] == []
-    text = (ROOT / name).read_text(encoding="utf-8")
-    patterns = [rf"\b{part} of (the )?{total}\b|\b{total} .中 {part}\b" for part, total in figures]
-    assert [pattern for pattern in patterns if not re.search(pattern, text)] == []
+
+
+def count_suite_matches() -> tuple[int, int]:
+    """Return how many cases of the regression suite pass its least successful comparison, and how many there are."""
+    return min(len(names) for names in conformance.load_baseline().values()), len(coverage.cases())
+
+
+@pytest.mark.parametrize(("name", "wording"), [("README.md", "{0} of {1}"), ("README.ja.md", "{1} 件中 {0}")])
+def test_readme_quotes_current_headline_figure(name: str, wording: str) -> None:
+    assert wording.format(*count_suite_matches()) in (ROOT / name).read_text(encoding="utf-8")
 
 
 def test_pages_do_not_link_to_notebooks_without_output() -> None:
@@ -306,13 +312,3 @@ def test_architecture_page_lists_enforced_layers() -> None:
         "contracts"
     ][0]
     assert [" | ".join(re.findall(r"`([a-z0-9_]+)", row)) for row in rows] == contract["layers"]
-
-
-def test_scheduler_page_lists_every_module() -> None:
-    """docs/explanation/scheduler.md has one table row per scheduler module."""
-    rows = re.findall(
-        r"^\| `(.+?\.py)` \| (.+) \|$", (ROOT / "docs" / "explanation/scheduler.md").read_text(encoding="utf-8"), re.M
-    )
-    scheduler = ROOT / "hasim" / "core" / "scheduler"
-    modules = [path.relative_to(scheduler).as_posix() for path in scheduler.rglob("*.py") if path.name != "__init__.py"]
-    assert sorted(name for name, _ in rows if not name.startswith("core/")) == sorted(modules)

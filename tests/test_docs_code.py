@@ -1,4 +1,4 @@
-"""Tests that every documentation code block is run or explicitly exempt. See CONTRIBUTING.md for the markers."""
+"""Tests that every documentation code block is run or explicitly exempt. See docs/examples.py for the markers."""
 
 from __future__ import annotations
 

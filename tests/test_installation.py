@@ -10,7 +10,8 @@ import pytest
 import hasim
 from tests.support import ROOT
 
-PAGES = ["README.md", "README.ja.md", "docs/tutorials/getting-started.md", "docs/tutorials/getting-started-ja.md"]
+TUTORIALS = ["docs/tutorials/getting-started.md", "docs/tutorials/getting-started-ja.md"]
+PAGES = ["README.md", "README.ja.md", *TUTORIALS]
 PLATFORMS = [
     (f"{processor}-{system}", version)
     for system in ("apple-darwin", "pc-windows-msvc", "manylinux_2_28")
@@ -37,7 +38,7 @@ def test_installation_uses_wheels_and_is_not_editable(page: str) -> None:
         assert not {"-e", "--editable"} & set(command.split())
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", TUTORIALS)
 def test_windows_commands_match_posix_commands(page: str) -> None:
     posix = list_commands(page, "bash")
     expected = [command.replace("python3", "py").replace(".venv/bin/", ".venv\\Scripts\\") for command in posix]

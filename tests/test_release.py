@@ -22,6 +22,6 @@ def test_version_matches_extension_and_citation() -> None:
     )
 
 
-def test_changelog_starts_with_current_version() -> None:
+def test_latest_release_in_changelog_is_current_version() -> None:
     heads = re.findall(r"(?m)^## (\S+)", (ROOT / "CHANGELOG.md").read_text(encoding="utf-8"))
-    assert hasim.__version__ == heads[0]
+    assert hasim.__version__ == next(head for head in heads if head != "Unreleased")

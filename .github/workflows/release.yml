@@ -1,5 +1,5 @@
 # Publishes the wheel, a zip archive of the site, and the container image when a tag such as v0.1.0 is pushed.
-# No setup is required. If this workflow is a trusted publisher (docs/how-to/extend.md), it also uploads the wheel to PyPI.
+# No setup is required. If this workflow is a trusted publisher (CONTRIBUTING.md), it also uploads the wheel to PyPI.
 name: release
 on:
   push:

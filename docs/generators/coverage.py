@@ -21,23 +21,6 @@ from hasim.simulator.tools.pcs.command_registry import NOUNS, UNSUPPORTED_NOUNS,
 from tests.simulator.stack.agents.real_agents import CASES
 from tests.support.conformance import load_baseline
 
-COMPARISONS = {
-    "transition": "The transition summary",
-    "actions": "Each action",
-    "status": "The cluster status after the transition",
-    "summary": "The complete output of `crm_simulate -S`",
-    "scores": "Every score",
-    "graph": "The transition graph, including the dependencies of each action",
-}
-
-
-def render_suite() -> Iterator[str]:
-    """Yield the results of the scheduler regression suite."""
-    passed = load_baseline()
-    yield from ("| Compared output | Matching cases | Total cases |", "|---|---:|---:|")
-    for name, description in COMPARISONS.items():
-        yield f"| {description} | {len(passed[name])} | {len(cases())} |"
-
 
 def cases() -> set[str]:
     """Return the suite cases that pass at least one check."""

@@ -16,6 +16,7 @@ from hasim.i18n import translate
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 GUIDES = {"en": DOCS / "how-to/teach.md", "ja": DOCS / "how-to/teach-ja.md"}
 REFERENCES = {"en": DOCS / "reference/misconceptions.md", "ja": DOCS / "reference/misconceptions-ja.md"}
+CERTIFICATIONS = {"en": DOCS / "reference/certification.md", "ja": DOCS / "reference/certification-ja.md"}
 HEADERS = {
     "lessons": {
         "en": "Lesson | Title | Type | Duration | Prerequisite",
@@ -111,5 +112,5 @@ def render_guide(text: str, lang: str) -> str:
 
 
 if __name__ == "__main__":
-    for lang, path in (*GUIDES.items(), *REFERENCES.items()):
+    for lang, path in (*GUIDES.items(), *REFERENCES.items(), *CERTIFICATIONS.items()):
         path.write_text(render_guide(path.read_text(encoding="utf-8"), lang), encoding="utf-8")

@@ -1,4 +1,7 @@
-"""Scheduler diagnostics that Pacemaker writes to its log. They do not affect the decision."""
+"""Scheduler diagnostics that Pacemaker writes to its log. They do not affect the decision.
+
+Corresponds to the warnings and errors of `pe_fence_node` and `unpack_rsc_op` in Pacemaker.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The reasons for scheduled actions, with the wording that Pacemaker displays."""
+"""The reasons for scheduled actions, with the wording that Pacemaker displays.
+
+Corresponds to `pe_action_set_reason` in Pacemaker.
+"""
 
 from __future__ import annotations
 

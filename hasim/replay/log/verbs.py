@@ -1,6 +1,6 @@
 """The table of what a user can do to a cluster. Python, the Board, lessons, the history, and the plots all read it.
 
-Each verb is a row of ``data/verbs.toml``. To add one, see "Adding a verb" in ``CONTRIBUTING.md``.
+Each verb is a row of ``data/verbs.toml``. To add one, see ``docs/how-to/extend.md``.
 """
 
 from __future__ import annotations

@@ -7,6 +7,7 @@ from itertools import accumulate
 import pytest
 
 from docs.generators.misconceptions import (
+    CERTIFICATIONS,
     EXAM_PREFIXES,
     GUIDES,
     PLANS,
@@ -27,7 +28,7 @@ LANGUAGES = pytest.mark.parametrize("lang", GUIDES)
 @LANGUAGES
 def test_tables_are_up_to_date(lang: str) -> None:
     """If this test fails, regenerate the tables with ``python -m docs.update``."""
-    for page in (GUIDES[lang], REFERENCES[lang]):
+    for page in (GUIDES[lang], REFERENCES[lang], CERTIFICATIONS[lang]):
         text = page.read_text(encoding="utf-8")
         assert render_guide(text, lang) == text
 

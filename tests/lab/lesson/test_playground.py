@@ -327,9 +327,8 @@ def test_invalid_form_preserves_session_and_field_values() -> None:
 
 @pytest.mark.slow
 def test_documented_environments_are_valid() -> None:
-    calls = re.findall(
-        r"(?ms)^open_playground\((.+?)\)$", (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")
-    )
+    guide = (ROOT / "docs" / "how-to/follow-a-tutorial.md").read_text(encoding="utf-8")
+    calls = re.findall(r"(?ms)^open_playground\((.+?)\)$", guide) + re.findall(r"\| `(os=.+)` \|", guide)
     assert len(calls) > 10
     for arguments in (eval(f"dict({call})") for call in calls):
         session = Session("bare", **arguments)

@@ -1,6 +1,7 @@
 """Schedule node fencing and shutdown, and order other actions relative to them.
 
 Corresponds to `pe_fence_op`, `pcmk__order_vs_fence`, `pcmk__new_shutdown_action` and `pcmk__fence_guest` in Pacemaker.
+Also corresponds to `node_priority_fencing_delay` in Pacemaker.
 """
 
 from __future__ import annotations

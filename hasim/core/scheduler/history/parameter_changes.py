@@ -1,6 +1,7 @@
 """Detect whether a resource's parameters have changed since an operation was recorded.
 
 Corresponds to `pcmk__check_action_config` and `rsc_action_digest_cmp` in Pacemaker.
+Also corresponds to `fencing_action_digest_cmp` in Pacemaker.
 """
 
 from __future__ import annotations

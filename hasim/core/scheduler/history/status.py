@@ -1,6 +1,7 @@
 """Unpack the operation histories in the status section, matching each one to its resource.
 
 Corresponds to `unpack_status`, `unpack_node_history` and `unpack_lrm_resource` in Pacemaker.
+Also corresponds to `find_anonymous_clone` in Pacemaker.
 """
 
 from __future__ import annotations

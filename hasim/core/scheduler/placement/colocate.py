@@ -2,6 +2,7 @@
 
 Corresponds to `pcmk__colocation_affects`, `pcmk__apply_coloc_to_scores` and `pcmk__apply_coloc_to_priority` in
 Pacemaker.
+Also corresponds to `pcmk__find_compatible_instance` in Pacemaker.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Unpack the templates, primitives, groups, and clones in the resources section.
 
 Corresponds to `unpack_resources` and `pe__unpack_resource` in Pacemaker.
+Also corresponds to `unpack_template` in Pacemaker.
 """
 
 from __future__ import annotations
