@@ -1,4 +1,4 @@
-"""Tests that no offer in the README's examples and the demos leaves the cluster less protected."""
+"""Tests that no offer in the Python examples and the demos leaves the cluster less protected."""
 
 from __future__ import annotations
 
