@@ -1949,8 +1949,8 @@ class Session(Replay):
         []
         """
         from hasim.explain.diagnose import diagnose_cluster
+        from hasim.explain.live.attempts import PastCommand
         from hasim.explain.live.reactions import add_reaction
-        from hasim.explain.live.refusals import PastCommand
 
         lang = self._choose_language(lang)
         commands = []

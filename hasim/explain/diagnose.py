@@ -24,10 +24,10 @@ from hasim.explain.causes.unnoticed_failure import find_hidden_cause, find_unnot
 from hasim.explain.cluster_copy import TrialStep, run_scheduler, run_trial
 from hasim.explain.context import Context
 from hasim.explain.explanation import Explanation, add_statements, select_statements
-from hasim.explain.live.changing_commands import mentions_any
+from hasim.explain.live.attempts import Attempt, PastCommand
 from hasim.explain.live.history import find_last_placement
 from hasim.explain.live.outage import explain_outage, find_outage, is_website_up
-from hasim.explain.live.refusals import CLUSTER_SERVICES, PREPARATIONS, PastCommand, explain_refusals
+from hasim.explain.live.refusals import CLUSTER_UNITS, PREPARATIONS, explain_refusals
 from hasim.explain.live.subject import add_root_cause, explain_in_context, explain_problems, explain_stopped_cluster
 from hasim.explain.mistakes.checks import find_config_errors
 from hasim.explain.mistakes.hazards import find_hazards, merge_hazards
@@ -380,7 +380,7 @@ def _detect_hazards(context: Context) -> Iterator[Finding]:
         yield Finding(Rank.HAZARD, Explanation(subject, "hazard", statements=statements, lang=context.lang))
 
 
-def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence[Finding], world: World) -> Rank:
+def _rank_refusal(command: Attempt, refusal: Explanation, findings: Sequence[Finding], world: World) -> Rank:
     """Rank a refused command above the findings that it may have caused, and below the others.
 
     It is compared with the outage, the first problem, an unmanaged resource, and the missing nodes, in this order.
@@ -388,16 +388,16 @@ def _rank_refusal(command: PastCommand, refusal: Explanation, findings: Sequence
     for outage in _select_findings(findings, Rank.OUTAGE):
         if _ends_outage(refusal, world):
             return Rank.REFUSED_REMEDY
-        if _concerns_cause(refusal, outage) and _ran_without_outage(command.before):
+        if _concerns_cause(command, outage) and _ran_without_outage(command.before):
             return Rank.REFUSAL_BEHIND_OUTAGE
     problems = _select_findings(findings, Rank.FENCING_LOOP, Rank.REPEATED_FAILURE, Rank.PROBLEM, Rank.FENCE_DEVICE)
-    if problems and _is_secondary(command, refusal, problems[0]):
+    if problems and _is_secondary(command, problems[0]):
         return Rank.SECONDARY_REFUSAL
     # An attempt to repair an unmanaged resource, for which no corrected command is known.
     unmanaged = [item for item in _select_findings(findings, Rank.REQUESTED_STATE) if item.situation == "unmanaged"]
     if unmanaged and not refusal.remedies and _was_unsettled(command.before, unmanaged[0]):
         return Rank.REFUSAL_WHILE_UNMANAGED
-    if _keeps_node_out(refusal, _select_findings(findings, Rank.MISSING_NODE)):
+    if _keeps_node_out(command, _select_findings(findings, Rank.MISSING_NODE)):
         return Rank.REFUSED_SETUP
     return Rank.REFUSAL
 
@@ -413,14 +413,14 @@ def _select_findings(findings: Sequence[Finding], *ranks: Rank) -> list[Explanat
     return [finding.explanation for rank in ranks for finding in findings if finding.rank is rank]
 
 
-def _is_secondary(command: PastCommand, refusal: Explanation, problem: Explanation) -> bool:
+def _is_secondary(command: Attempt, problem: Explanation) -> bool:
     """Return whether a problem has another cause than a refused command.
 
     It does if the resource went down later for an unrelated reason, or had already failed or stopped before.
     """
     # A resource that is down is an outage too, even if no website depends on it.
     went_down = problem.is_problem and is_running(command.before, problem.primitive)
-    if went_down and not _concerns_cause(refusal, problem):
+    if went_down and not _concerns_cause(command, problem):
         return True
     return _was_unsettled(command.before, problem)
 
@@ -436,11 +436,11 @@ def _ends_outage(refusal: Explanation, world: World) -> bool:
     return not is_website_up(after_waiting)
 
 
-def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
+def _concerns_cause(command: Attempt, problem: Explanation) -> bool:
     """Return whether a command was meant to set up something that a problem blames as missing or misconfigured.
 
     For example, a command that names the resource "vip" was refused, and the problem is a missing constraint with
-    "vip". The subject of a refusal is its command line.
+    "vip".
     """
     causes = select_causes(problem.causes, *categories.LACKS_SETUP)
     blamed: list[str] = []
@@ -448,7 +448,7 @@ def _concerns_cause(refusal: Explanation, problem: Explanation) -> bool:
         blamed += [*cause.elements, *cause.fields.values()]
     for mistake in select_statements(problem, MISTAKE):
         blamed += [str(value) for value in mistake.fields.values()]
-    return refusal.fields["topic"] in _SETUP_TOPICS and mentions_any(refusal.subject, blamed)
+    return command.change.topic in _SETUP_TOPICS and any(change.mentions_any(blamed) for change in command.changes)
 
 
 def _was_unsettled(past: World, problem: Explanation) -> bool:
@@ -459,15 +459,15 @@ def _was_unsettled(past: World, problem: Explanation) -> bool:
     return decision is not None and problem.primitive in map(strip_instance, find_unsettled_resources(decision))
 
 
-def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> bool:
+def _keeps_node_out(command: Attempt, missing: Sequence[Explanation]) -> bool:
     """Return whether a refusal may be why nodes are missing, as opposed to a result of what keeps them out."""
     main_causes = [item.causes[0] for item in missing if item.causes]
     # An obstacle is anything other than a setup that has not been done yet.
     is_obstructed = any(cause.key not in categories.NOT_SET_UP for cause in main_causes)
-    topic = refusal.fields["topic"]  # The kind of command, as listed in changing_commands.toml.
+    topic = command.change.topic
 
     # With an obstacle, a failed "systemctl start pacemaker" is a result of it rather than the cause.
-    if topic == "unit" and CLUSTER_SERVICES.search(refusal.subject):
+    if command.change.units & CLUSTER_UNITS:
         return not is_obstructed
     # Every node needs preparations, such as installing packages and opening the firewall.
     if topic in PREPARATIONS:
@@ -476,4 +476,4 @@ def _keeps_node_out(refusal: Explanation, missing: Sequence[Explanation]) -> boo
         return False
     # Authentication or setup was refused, which counts unless only other nodes are missing.
     missing_nodes = {item.subject for item in missing if item.situation in ("missing", "node")}
-    return not missing_nodes or refusal.fields["node"] in missing_nodes
+    return not missing_nodes or command.node in missing_nodes

@@ -17,6 +17,7 @@ from functools import cached_property
 from itertools import chain, combinations, islice
 from typing import Any, Final, NamedTuple
 
+from hasim.core.cib import Dialect
 from hasim.core.cib.secrets import mask_text
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -28,7 +29,7 @@ from hasim.explain import categories
 from hasim.explain.advice.try_cleanups import retest_failure
 from hasim.explain.cause import Cause
 from hasim.explain.explanation import Explanation, select_statements
-from hasim.explain.live.changing_commands import is_changing_command
+from hasim.explain.live.changing_commands import find_change
 from hasim.explain.runtime_facts import is_running
 from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
 from hasim.i18n import format_list, join_sentences, split_sentences, translate
@@ -41,6 +42,7 @@ from hasim.session import Session, SessionError
 from hasim.simulator.stack.status.cluster_status import find_running, read_fail_counts
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
+from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 MAX_COMMANDS: Final = 4
 """The number of the learner's commands that are corrected or repeated, counted from the newest."""
@@ -141,6 +143,7 @@ class AttemptDiagnoser:
         ]
         actions = enumerate(step.input.action for step in session.history)
         self._commands = {index: action for index, action in actions if isinstance(action, RunAction)}
+        self._programs = [program for step in session.history for program in step.programs]
 
     def find_clue(self, trial: Inputs = ()) -> Clue | None:
         """Return the most telling cause, or None if none is known. `trial` has the inputs of the goal's failed test."""
@@ -279,8 +282,9 @@ class AttemptDiagnoser:
             return False
         latest, _ = changes[0]
         start = find_last_group(self._session.history[: latest + 1])
-        lines = [action.line for index, action in self._commands.items() if index >= start]
-        return any(masked_line in mask_text(line) for line in lines)
+        programs = (program for step in self._session.history[start:] for program in step.programs if program.refusal)
+        typed = [mask_text(action.line) for index, action in self._commands.items() if index >= start]
+        return masked_line in typed or any(mask_text(program.format_line()) in masked_line for program in programs)
 
     def _list_clues(self, finding: Explanation, world: World) -> Iterator[Clue]:
         """Yield the causes in a finding, the deepest first, without its symptoms and its history."""
@@ -381,9 +385,8 @@ class AttemptDiagnoser:
 
     def _find_uncommitted_change(self) -> Iterator[Clue]:
         """Yield a change that was entered at the prompt of crm, if it meets the goal once it is committed."""
-        for action in islice(reversed(self._commands.values()), MAX_COMMANDS):
-            is_crm = action.line.split()[:1] == ["crm"]
-            if not is_crm:
+        for index, action in islice(reversed(self._commands.items()), MAX_COMMANDS):
+            if not any(program.name == "crm" for program in self._session.history[index].programs):
                 continue
             lines = list_edits(action.typed or ())
             # Unlike at the prompt, crm commits the lines of a script by itself.
@@ -406,9 +409,10 @@ class AttemptDiagnoser:
         """Yield the nodes whose saved firewall rules meet the goal once they are loaded."""
         # A rule from "firewall-cmd --permanent" is pending on its node until a later "--reload".
         is_pending = {}
-        for action in self._commands.values():
-            if options := re.findall(r"--permanent|--reload", action.line):
-                is_pending[action.node] = options[-1] == "--permanent"
+        for program in self._programs:
+            options = program.resolved.options
+            if program.name == "firewall-cmd" and ("--permanent" in options or "--reload" in options):
+                is_pending[program.node] = "--reload" not in options
         nodes = [node for node in self._session.nodes if is_pending.get(node)]
         reloads = [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]
         if nodes and self._would_advance(reloads):
@@ -427,7 +431,8 @@ class AttemptDiagnoser:
         If the task asks for such a command, that gives the answer away, unless the learner has already tried one.
         """
         is_asked_for = re.search(pattern, "\n".join(self._right_lines))
-        if is_asked_for and not any(re.search(pattern, action.line) for action in self._commands.values()):
+        tried = (" ".join(chain(*program.resolved)) for program in self._programs)
+        if is_asked_for and not any(re.search(pattern, line) for line in tried):
             return
         if nodes and self._would_advance([{"at": node, "run": command} for node in nodes]):
             text = translate(key, self._lang, command=command, nodes=format_list(nodes, self._lang))
@@ -463,34 +468,33 @@ class AttemptDiagnoser:
         changes = []
         for index, action in reversed(self._commands.items()):
             step = self._session.history[index]
-            has_redirection = ">" in action.line
-            has_caused_events = bool(step.records)
-            has_failed = bool(step.result.exit)
-            if has_caused_events or has_failed or is_changing_command(action.line) or has_redirection:
+            is_change = any(program.has_intervened or find_change(program) for program in step.programs)
+            if is_change or step.records or step.result.exit:
                 changes.append((index, action))
         return changes[:MAX_COMMANDS]
 
     def _find_wrong_name(self) -> Iterator[Clue]:
         """Yield a command with which the attempt solves the task once two names of nodes or resources are swapped."""
-        for index, action, pair in islice(self._iter_name_swaps(), MAX_TRIALS):
+        for index, pair in islice(self._iter_name_swaps(), MAX_TRIALS):
             inputs = list_inputs(self._session.history[index:])
             first, second = pair
             inputs[0] = _rename(inputs[0], {first: second, second: first})
             before = self._rewind(index)
             # If leaving the command out helps too, the other name has only made it harmless.
             if self._would_solve(before, inputs) and not self._try_inputs(before, inputs[1:]):
-                yield self._describe_swap(action.line, pair)
+                yield self._describe_swap(index, pair)
 
-    def _describe_swap(self, line: str, pair: tuple[str, str]) -> Clue:
+    def _describe_swap(self, index: int, pair: tuple[str, str]) -> Clue:
         """Return the clue for a command that has the wrong one of two names, or both in the wrong order.
 
         For the pair ("node1", "node2"), the line ``crm node standby node2`` has the wrong node.
         """
+        line = self._commands[index].line
         used = [name for name in dict.fromkeys(_NAME.findall(line)) if name in pair]
         evidence = ""
         if len(used) > 1:
             key = "clue.reversed"
-            evidence = self._show_config if _is_cluster_wide(line) else ""
+            evidence = self._show_config if self._is_cluster_wide(index) else ""
         elif used[0] in self._session.nodes:
             key = "clue.wrong_node"
         else:
@@ -498,8 +502,8 @@ class AttemptDiagnoser:
         text = translate(key, self._lang, command=mask_text(line), name=used[0], other=used[-1])
         return Clue(text, text, evidence)
 
-    def _iter_name_swaps(self) -> Iterator[tuple[int, RunAction, tuple[str, str]]]:
-        """Yield the position and action of each recent command, with each pair of names that it may have mixed up.
+    def _iter_name_swaps(self) -> Iterator[tuple[int, tuple[str, str]]]:
+        """Yield the position of each recent command, with each pair of names that it may have mixed up.
 
         The command has one name of the pair. The other is in the command too, or in the sample solution.
         """
@@ -514,7 +518,7 @@ class AttemptDiagnoser:
             known = used | expected
             for pair in pairs:
                 if used.intersection(pair) and known.issuperset(pair):
-                    yield index, action, pair
+                    yield index, pair
 
     def _find_omitted_node(self) -> Iterator[Clue]:
         """Yield the commands that solve the task when they also run on another node.
@@ -522,7 +526,7 @@ class AttemptDiagnoser:
         For example, the learner has installed a package on node1, but not on node2.
         """
         already_run = {(action.node, action.line) for action in self._commands.values()}
-        local = [action for _, action in reversed(self._list_changes()) if not _is_cluster_wide(action.line)]
+        local = [action for index, action in reversed(self._list_changes()) if not self._is_cluster_wide(index)]
         for node in self._session.nodes:
             omitted = [action for action in local if (node, action.line) not in already_run]
             if len(omitted) == 1:  # The task may need it several times.
@@ -542,6 +546,10 @@ class AttemptDiagnoser:
             command = mask_text("; ".join(dict.fromkeys(action.line for action in omitted)))
             text = translate("clue.omitted_node", self._lang, command=command, node=node)
             yield Clue(text, text)
+
+    def _is_cluster_wide(self, index: int) -> bool:
+        """Return whether the command at a position has the same effect on whichever node it runs."""
+        return any(program.is_cluster_wide for program in self._session.history[index].programs)
 
     def _try_commands(self, actions: Sequence[RunAction], node: str = "") -> Session | None:
         """Repeat commands on `node`, or by default where they ran. See `_try_inputs` for the result."""
@@ -573,7 +581,7 @@ class AttemptDiagnoser:
 def list_edits(replies: Iterable[object]) -> list[str]:
     """List the lines that change the configuration among those entered at the prompt of crm."""
     lines = (reply.removeprefix("configure ") for reply in replies if isinstance(reply, str))
-    return [line for line in lines if is_changing_command(f"crm configure {line}")]
+    return [line for line in lines if find_change(ProgramRun("", "crm", ("configure", *line.split()), Dialect.V2_1))]
 
 
 def _list_words(value: object) -> Iterator[str]:
@@ -620,11 +628,6 @@ def _fails_harmlessly(world: World, node: str, line: str) -> bool:
 
 def _choose_firewall_command(world: World, node: str) -> str:
     return "firewall-cmd --list-all" if world.machines[node].is_active("firewalld.service") else "iptables -S"
-
-
-def _is_cluster_wide(line: str) -> bool:
-    """Return whether a command has the same effect on whichever node it runs."""
-    return line.startswith(("crm", "pcs", "cibadmin"))
 
 
 def _index_resources(world: World) -> dict[str, Resource]:

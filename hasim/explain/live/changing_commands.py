@@ -1,32 +1,32 @@
-"""Recognize command lines that are meant to change something, using the patterns in ``changing_commands.toml``."""
+"""Tell what a recorded program was meant to change, using the table in ``changing_commands.toml``."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from functools import cache, lru_cache
+from functools import cache
 
 from hasim.data import load_toml
 from hasim.simulator.linux.programs.real_names import is_within_one_edit
-from hasim.simulator.linux.shell.inspection import list_pipelines
-
-_FILTERS = ("tail", "head", "tee", "cat")
-_OPTIONS_WITH_VALUE = ("-f", "-u", "-p", "-t", "--name")
+from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 
 @dataclass(frozen=True, slots=True)
 class CommandChange:
-    """What a simple command sets. `topic` is a table of ``changing_commands.toml``."""
+    """What a program sets. `topic` is a table of ``changing_commands.toml``. An operand ``a=b`` is given as ``a``."""
 
     topic: str
     verbs: tuple[str, ...]
     operands: tuple[str, ...]
-    edits_file: bool = False
-    """Whether it edits a copy of the CIB."""
+    program: ProgramRun
 
     def has_flag(self, name: str) -> bool:
         """Return whether the topic's table sets a flag."""
         return bool(load_toml("changing_commands")[self.topic].get(name))
+
+    def mentions_any(self, names: Iterable[str]) -> bool:
+        """Return whether one of the names, perhaps misspelled, is an operand."""
+        return any(word == name or is_typo(word, name) for name in names for word in self.operands)
 
     @property
     def defines_resource(self) -> bool:
@@ -34,26 +34,41 @@ class CommandChange:
         return "create" in self.verbs or "primitive" in self.verbs
 
     @property
+    def edits_file(self) -> bool:
+        """Whether it edits a copy of the CIB."""
+        return self.program.is_on_file
+
+    @property
     def is_local(self) -> bool:
         """Whether it affects only the node on which it is made."""
         return self.has_flag("is_local") or self.edits_file
 
+    @property
+    def units(self) -> set[str]:
+        """The units that it controls through systemd."""
+        return {name if "." in name else f"{name}.service" for name in self.operands if self.topic == "unit"}
 
-def is_changing_command(line: str) -> bool:
-    """Return whether a command line consists of commands that are meant to change something.
+
+def find_change(program: ProgramRun) -> CommandChange | None:
+    """Return the change that a program was meant to make, or None if it only reads or is not in the table.
 
     Examples
     --------
-    >>> is_changing_command("crm node online node2"), is_changing_command("crm status")
-    (True, False)
+    >>> from hasim import Session
+    >>> first, second = Session("tutorial").run("node1", "crm node stand node9; crm status").programs
+    >>> find_change(first).topic, find_change(second)
+    ('standby', None)
     """
-    return bool(parse_line(line))
-
-
-def mentions_any(line: str, names: Iterable[str]) -> bool:
-    """Return whether one of the names, perhaps misspelled, is an operand of a command."""
-    operands = [word for change in parse_line(line) for word in change.operands]
-    return any(word == name or is_typo(word, name) for name in names for word in operands)
+    path, operands, options = program.resolved
+    if "--help" in options:
+        return None
+    words = list(path)
+    for name, _, value in (option.partition("=") for option in options):
+        if name in list_pattern_words() and name not in path:  # It acts as a verb, and its value as an operand.
+            words += filter(None, (name, value))
+    words += (operand.partition("=")[0] for operand in operands)
+    # A command that changes something by itself does so wherever its output goes.
+    return _match_patterns(words, program) or _match_patterns([program.name, *program.redirection], program)
 
 
 def is_typo(typed: str, word: str) -> bool:
@@ -83,71 +98,16 @@ def list_pattern_words() -> frozenset[str]:
     return frozenset(words)
 
 
-@lru_cache(maxsize=1024)
-def parse_line(line: str) -> tuple[CommandChange, ...]:
-    """Return the change of each pipeline, or nothing if a failure could come from a command that only reads."""
-    found = []
-    for pipeline in list_pipelines(line):
-        # The last command other than an output filter counts, such as passwd in "echo x | passwd --stdin u | tail".
-        commands = [words for words in pipeline if words[0] not in _FILTERS]
-        change = _parse_command(commands[-1]) if commands else None
-        if change is None:
-            return ()
-        found.append(change)
-    return tuple(found)
-
-
-def _parse_command(words: Sequence[str]) -> CommandChange | None:
-    """Return the change that a simple command is meant to make, or None if it matches no pattern."""
-    # "CIB_file=copy.xml crm ..." and "pcs -f copy.xml ..." edit a file instead of the live CIB.
-    edits_file = words[0].startswith("CIB_file=") or list(words[:2]) == ["pcs", "-f"]
-    # Skip sudo and the assignments of environment variables.
-    while words and (words[0] == "sudo" or "=" in words[0]):
-        words = words[1:]
-    if "--help" in words:
-        return None
-    redirect = next((index for index, word in enumerate(words) if word in (">", ">>")), None)
-    if redirect is not None:
-        # A command that changes something by itself does so wherever its output goes.
-        before_redirect = words[:redirect]
-        change = _parse_command(before_redirect) if before_redirect else None
-        if change:
-            return change
-        words = [words[0], *words[redirect:]]  # Only the redirection can change something, as in "echo > FILE".
-    return _match_patterns(_drop_options(words), edits_file=edits_file)
-
-
-def _drop_options(words: Sequence[str]) -> list[str]:
-    """Return the words without options, except for those in patterns. Of ``name=value``, only the name is kept.
-
-    For example, ``pcs -f copy.xml property set a=1`` becomes ``pcs property set a``, and
-    ``firewall-cmd --permanent --add-port=80/tcp`` becomes ``firewall-cmd --add-port 80/tcp``.
-    """
-    kept = []
-    previous = ""
-    for word in words:
-        name, _, value = word.partition("=")
-        if not word.startswith("-"):
-            if previous not in _OPTIONS_WITH_VALUE:  # Otherwise, it is the value of that option.
-                kept.append(name)
-        elif name in list_pattern_words():  # It acts as a verb, and its value as an operand.
-            kept.append(name)
-            if value:
-                kept.append(value)
-        previous = word
-    return kept
-
-
-def _match_patterns(words: Sequence[str], *, edits_file: bool) -> CommandChange | None:
+def _match_patterns(words: Sequence[str], program: ProgramRun) -> CommandChange | None:
     """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
-    for allowed_typos in (0, 1):
+    for allowed_typos in (0, 1) if program.refusal else (0,):
         for topic, pattern in _list_patterns():
             verbs = _match_verbs(words, pattern, allowed_typos)
             if verbs is not None:
                 # A wildcard stands for an operand between the verbs, as in "pcs constraint location * prefers".
                 operands = [word for word, verb in zip(words, verbs, strict=False) if verb == "*"]
                 operands += words[len(verbs) :]
-                return CommandChange(topic, tuple(verbs), tuple(operands), edits_file)
+                return CommandChange(topic, tuple(verbs), tuple(operands), program)
     return None
 
 

@@ -16,7 +16,7 @@ from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
 from hasim.course.lessons.registry import list_ids, load_step
-from hasim.explain.live.changing_commands import is_changing_command
+from hasim.explain.live.changing_commands import find_change
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import truncate
 from hasim.lab import kernel
@@ -48,7 +48,7 @@ from hasim.replay.log.inputs import ECHO_KEY, SOLUTION_KEY, RunAction
 from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
-from hasim.simulator.tools.runtime.shell_runner import has_lost_connection
+from hasim.simulator.tools.runtime.shell_runner import has_line_failed
 
 TRIAL_DELAY_SECONDS: Final = 1.0
 """The time after an attempt at which the solution is tried on a copy, so that the trial does not delay the Board."""
@@ -165,14 +165,7 @@ def _format_step(step: Step, lang: str) -> str:
 
 
 def _is_meant_to_change(step: Step) -> bool:
-    action = step.input.action
-    return isinstance(action, RunAction) and is_changing_command(action.line)
-
-
-def _has_failed(step: Step) -> bool:
-    """Return whether a command has failed. A query may answer with its exit status, as a fence agent does for "off"."""
-    is_query_result = step.result.stdout and not step.result.stderr
-    return step.result.exit != 0 and not is_query_result and not has_lost_connection(step.result)
+    return any(map(find_change, step.programs))
 
 
 def _describe_failure(attempts: list[Step], lang: str) -> str:
@@ -180,7 +173,7 @@ def _describe_failure(attempts: list[Step], lang: str) -> str:
     if not attempts:
         return ""
     last = attempts[-1]
-    if isinstance(last.input.action, RunAction) and _has_failed(last):
+    if isinstance(last.input.action, RunAction) and has_line_failed(last.result):
         return translate("step.failed", lang, node=last.input.action.node, status=last.result.exit)
     return ""
 
@@ -523,7 +516,7 @@ class StepPanel:
             has_failed = True
             verdict = translate("step.stuck", lang, change=truncate(blocker, MAX_BLOCKER_LENGTH))
         else:
-            has_failed = _has_failed(last) and _is_meant_to_change(last)
+            has_failed = has_line_failed(last.result) and _is_meant_to_change(last)
             progress = translate("exercise.incomplete", lang, met=result.goals_met, count=len(result.goals))
             verdict = _describe_failure(attempts, lang) or progress
         if tried_attempt is not last and not self._lesson.is_project:

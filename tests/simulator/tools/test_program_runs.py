@@ -5,7 +5,7 @@ import pytest
 from hasim import Session
 from hasim.simulator.linux.process import CONT, STOP
 from hasim.simulator.linux.program_notes import Refusal
-from hasim.simulator.tools.runtime.shell_runner import has_failed, has_lost_connection
+from hasim.simulator.tools.runtime.shell_runner import has_line_failed, has_lost_connection
 
 
 def run(line, node="node1"):
@@ -28,7 +28,7 @@ def test_spellings_have_one_record(line):
     assert (program.node, program.command, program.resolved.operands) == ("node1", "crm resource stop", ("nosuch",))
     assert (program.status, program.refusal, program.has_intervened) == (1, Refusal.OTHER, False)
     assert "nosuch" in program.errors
-    assert has_failed(result)
+    assert has_line_failed(result)
 
 
 @pytest.mark.parametrize(

@@ -209,6 +209,7 @@ class ShellInterpreter:
         pieces: list[str] = []
 
         def run(inner: ShellInterpreter, own: CommandStreams) -> int:
+            inner.state.is_substitution = True
             if not inner.state.is_posix:
                 inner.state.options.discard("errexit")
             return inner.run_sequence(syntax_tree.expand_file_shorthand(body), own)
@@ -385,16 +386,11 @@ class ShellInterpreter:
         with self.host.observe_command(words, is_function=is_function) as command:
             inner = self._redirected(tree.redirects, streams)
             values = self._assign(tree, expander, is_permanent=not words)
-            inner = command.connect(inner, self._find_cib_file(values))
+            inner = command.connect(inner, self.state, values)
             if words and "xtrace" in self.state.options:
                 streams.err("+ " + " ".join(words) + "\n")
             command.status = self._call(words, values, inner) if words else self.substituted
         return command.status
-
-    def _find_cib_file(self, values: dict[str, str]) -> str:
-        """Return the value of ``CIB_file`` for a command that has `values` added to its environment."""
-        exported = self.state.variables.get("CIB_file", "") if "CIB_file" in self.state.exported else ""
-        return values.get("CIB_file", exported)
 
     def _assign(self, tree: syntax_tree.SimpleCommand, expander: WordExpander, *, is_permanent: bool) -> dict[str, str]:
         """Return the values of a command's assignments. If `is_permanent`, also set them in the shell."""
@@ -466,7 +462,7 @@ class ShellInterpreter:
         """Run a program by name or path; ``values`` are variables added to its environment. Returns its exit status."""
         values = values or {}
         with self.host.observe_command(words) as command:
-            command.status = self._run_program(words, command.connect(streams, self._find_cib_file(values)), values)
+            command.status = self._run_program(words, command.connect(streams, self.state, values), values)
         return command.status
 
     def _run_program(self, words: list[str], streams: CommandStreams, values: dict[str, str]) -> int:

@@ -20,6 +20,9 @@ _HACLUSTER_DIRECTORIES = ("/dev/", "/tmp/", "/var/tmp/", "/var/lib/pacemaker/", 
 class RedirectionError(Exception):
     """Raised when a redirection fails. The message is bash's error text without the program name."""
 
+    redirection: tuple[str, ...] = ()
+    """The operator and the file, if the standard output was to be written to one."""
+
 
 @dataclass
 class Redirector:
@@ -33,7 +36,11 @@ class Redirector:
         """Apply redirections in order and return the resulting streams."""
         result = CommandStreams(streams.stdin, dict(streams.sinks))
         for redirect in redirects:
-            self._redirect(redirect, result)
+            try:
+                self._redirect(redirect, result)
+            except RedirectionError as error:
+                error.redirection = result.redirection
+                raise
         return result
 
     def _redirect(self, redirect: Redirect, streams: CommandStreams) -> None:
@@ -59,9 +66,9 @@ class Redirector:
         elif operator in ("&>", "&>>", ">&"):
             streams.sinks[1] = streams.sinks[2] = self._open(target, append=operator == "&>>")
         else:
-            streams.sinks[redirect.fd] = self._open(target, append=operator == ">>")
             if redirect.fd == 1 and target != "/dev/null":
                 streams.redirection = operator, target
+            streams.sinks[redirect.fd] = self._open(target, append=operator == ">>")
 
     def _document(self, word: Word) -> str:
         try:

@@ -108,6 +108,7 @@ class ShellState:
     status: int = 0
     is_script: bool = False
     is_posix: bool = False
+    is_substitution: bool = False
     readonly: frozenset[str] = frozenset()
     exit_trap: str = ""
     started: float = 0.0
@@ -164,8 +165,8 @@ class RunningCommand:
     status: int = 0
     notes: ProgramNotes = field(default_factory=ProgramNotes)
 
-    def connect(self, streams: CommandStreams, cib_file: str) -> CommandStreams:
-        """Return the streams to run the command with, given its redirected streams and its ``CIB_file``."""
+    def connect(self, streams: CommandStreams, state: ShellState, values: Mapping[str, str]) -> CommandStreams:
+        """Return the streams to run the command with. `values` are the variables that are added to its environment."""
         return streams
 
 

@@ -7,23 +7,33 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
 from hasim.core.cib import CibError, Unsupported
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.program_notes import ProgramNotes, Refusal
 from hasim.simulator.linux.programs.machine_context import PowerLostError
+from hasim.simulator.linux.shell.parser import parse
 from hasim.simulator.linux.shell.redirection import RedirectionError
-from hasim.simulator.linux.shell.state import CommandStreams, FunctionReturn, LoopJump, RunningCommand, ShellExit
+from hasim.simulator.linux.shell.state import (
+    CommandStreams,
+    FunctionReturn,
+    LoopJump,
+    RunningCommand,
+    ShellExit,
+    ShellState,
+)
+from hasim.simulator.linux.shell.syntax_tree import read_literal_words
 from hasim.simulator.linux.shell.tty import TerminalWait
-from hasim.simulator.linux.shell.word_parser import UnsupportedSyntaxError
+from hasim.simulator.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
 from hasim.simulator.stack.faults.takedowns import TakedownWatch
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.world import Simulation
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
-from hasim.util.execution_budget import BudgetPause
+from hasim.util.execution_budget import BudgetExceeded, BudgetPause
+from hasim.util.fast_replace import replace
 
 REFUSED: Final = 3
 """The exit status of a command that uses a feature that is not simulated."""
@@ -43,6 +53,19 @@ def describe_refusal(refusal: Exception) -> str:
     """Return the one-line message for an unsupported feature or an unusable configuration."""
     text = " ".join(str(refusal).split())
     return text if isinstance(refusal, CibError) else f"not simulated by hasim: {text}"
+
+
+def list_unreachable_runs(sim: Simulation, node: str, line: str, error: str) -> tuple[ProgramRun, ...]:
+    """Return the records for a line that could not reach its node: those of its commands that need no expansion."""
+    try:
+        items = parse(line).items
+    except (ShellSyntaxError, BudgetExceeded):
+        return ()
+    time = sim.time / 1000
+    dialect = sim.machines[node].dialect
+    failed = ProgramRun(node, "", (), dialect, time, time, CONNECTION_LOST, error, Refusal.UNREACHABLE)
+    commands = filter(None, (read_literal_words(item.first) for item in items))
+    return tuple(replace(failed, name=name, arguments=tuple(arguments)) for name, *arguments in commands)
 
 
 class _State(NamedTuple):
@@ -69,12 +92,16 @@ class _OpenRun(RunningCommand):
     is_connection_lost: bool = False
     errors: list[str] = field(default_factory=list)
 
-    def connect(self, streams: CommandStreams, cib_file: str) -> CommandStreams:
+    def connect(self, streams: CommandStreams, state: ShellState, values: Mapping[str, str]) -> CommandStreams:
         """Note where the program's input and output go, and return streams that keep a copy of its errors."""
-        if cib_file or streams.redirection or streams.stdin.is_pipe:
-            run = self.run
-            redirection, is_piped = streams.redirection or run.redirection, streams.stdin.is_pipe or run.is_piped
-            self.run = replace(run, cib_file=cib_file, redirection=redirection, is_piped=is_piped)
+        exported = state.variables.get("CIB_file", "") if "CIB_file" in state.exported else ""
+        self.run = replace(
+            self.run,
+            cib_file=values.get("CIB_file", exported),
+            redirection=streams.redirection or self.run.redirection,
+            is_piped=streams.stdin.is_pipe or self.run.is_piped,
+            is_substituted=state.is_substitution,
+        )
         write = streams.err
 
         def copy(text: str) -> None:
@@ -99,9 +126,13 @@ class _OpenRun(RunningCommand):
             case CibError():
                 self.status = UNUSABLE
                 self.errors.append(f"{describe_refusal(error)}\n")
-            case RedirectionError() | OSError():
+            case RedirectionError():
                 self.status = 1
                 self.errors.append(f"-bash: {error}\n")
+                self.run = replace(self.run, redirection=error.redirection)
+            case OSError():
+                self.status = 1
+                self.errors.append(f"-bash: write error: {error.strerror}\n")
             case _:
                 self.status = INTERRUPTED
 

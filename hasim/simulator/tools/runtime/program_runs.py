@@ -57,6 +57,8 @@ class ProgramRun:
         The operator and the file, such as ``(">>", "/etc/hosts")``, if its standard output went to a file.
     is_piped : bool
         Whether it read the output of the previous program.
+    is_substituted : bool
+        Whether its output became a part of another command, through ``$(...)``.
     skipped : tuple of ProgramRun
         The commands after ``&&`` that did not run because it failed, unless their words need expansion.
     """
@@ -79,6 +81,7 @@ class ProgramRun:
     cib_file: str = ""
     redirection: tuple[str, ...] = ()
     is_piped: bool = False
+    is_substituted: bool = False
     skipped: tuple[ProgramRun, ...] = ()
 
     def __repr__(self) -> str:
@@ -99,12 +102,23 @@ class ProgramRun:
         """Whether it is a cluster tool, whose effect is not limited to the node on which it runs."""
         return self.name in _CLUSTER_TOOLS
 
+    @property
+    def is_on_file(self) -> bool:
+        """Whether it is a cluster tool that worked on a copy of the CIB."""
+        return (self.is_cluster_wide and bool(self.cib_file)) or (self.name == "pcs" and "-f" in self.resolved.options)
+
     def format_line(self) -> str:
         """Return a command line that runs it again on its node."""
-        line = quote_command(self.name, *self.arguments)
-        if self.cib_file:
+        line = " ".join(map(_quote_word, (self.name, *self.arguments)))
+        if self.cib_file and self.is_cluster_wide:
             line = f"CIB_file={quote_command(self.cib_file)} {line}"
         if self.redirection:
             operator, file = self.redirection
             line += f" {operator} {quote_command(file)}"
         return line
+
+
+def _quote_word(word: str) -> str:
+    """Quote a word as people do: of ``name=value``, only the value."""
+    name, equals, value = word.partition("=")
+    return f"{quote_command(name)}={quote_command(value)}" if name and equals and value else quote_command(word)

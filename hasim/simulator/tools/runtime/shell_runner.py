@@ -58,6 +58,7 @@ from hasim.simulator.tools.runtime.program_recorder import (
     UNUSABLE,
     ProgramRecorder,
     describe_refusal,
+    list_unreachable_runs,
 )
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, charge_work, limit_execution, spend
@@ -145,7 +146,8 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
     if node not in sim.machines:
         raise ValueError(f"unknown node {node!r}; choose from: {', '.join(sim.machines)}")
     if sim.machines[node].power is not PowerState.ON:
-        return CommandResult("", f"ssh: connect to host {node} port 22: {ConnectFailure.NO_ROUTE}\n", CONNECTION_LOST)
+        error = f"ssh: connect to host {node} port 22: {ConnectFailure.NO_ROUTE}\n"
+        return CommandResult("", error, CONNECTION_LOST, list_unreachable_runs(sim, node, line, error))
     out: list[str] = []
     err: list[str] = []
     typed, line = line, expand_history(line, sim.machines[node].shell.history)
@@ -240,7 +242,7 @@ def has_lost_connection(result: CommandResult) -> bool:
     return any(program.is_connection_lost for program in result.programs)
 
 
-def has_failed(result: CommandResult) -> bool:
+def has_line_failed(result: CommandResult) -> bool:
     """Return whether a command line failed. A query may answer with its exit status, as a fence agent does."""
     is_answer = result.stdout and not result.stderr and not any(program.refusal for program in result.programs)
     return result.exit != 0 and not is_answer and not has_lost_connection(result)
