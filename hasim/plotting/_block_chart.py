@@ -19,8 +19,15 @@ from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, truncate_text, wrap_text
-from hasim.plotting._block_selection import ONE_LINE_EM, RowHeights, is_needed, select_blocks
-from hasim.plotting._lanes import LaneChart, LaneRow, format_current_count
+from hasim.plotting._block_selection import (
+    EQUAL_STRETCH_EM,
+    ONE_LINE_EM,
+    ROOMY_LANE_EM,
+    RowHeights,
+    find_needed_lanes,
+    select_blocks,
+)
+from hasim.plotting._lanes import LaneChart, LaneRow, LaneSpace, format_current_count
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Scene, Shapes
 from hasim.plotting._time_chart import (
     MAX_NAME_EM,
@@ -43,7 +50,12 @@ from hasim.views.timeline_series import Outage, name_strip
 
 _MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
 _MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.1, 1.3, 2.4
-_STRIP_EM, _ROOMY_LANE_EM, _MAX_LANE_EM, _MAX_EXTRA_STRIP_EM, _GAP_EM = 1.45, 3.2, 4.8, 0.6, 0.15
+_STRIP_EM, _MAX_EXTRA_STRIP_EM, _MAX_GAP_EM = 1.45, 0.5, 0.5
+_MAX_STRETCH_EM, _MAX_PLAIN_STRETCH_EM = EQUAL_STRETCH_EM + 1, EQUAL_STRETCH_EM - 1.2
+"""The limits of the stretch with fail counts, and without them."""
+_WIDE_STRETCH_EM, _MEDIUM_STRETCH_EM, _CROWDED_STRETCH_EM = 7, 4.9, 3.2
+"""The stretch of a figure whose height is free: with few lanes, with more, and with many that have failures."""
+_FEW_LANES, _MANY_FAILED_LANES = 3, 8
 _FULL_OUTAGE_COLUMNS, _FULL_OUTAGE_SECONDS = 0.48, 5
 """The width of the longest outage, unless it is shorter than this time."""
 _BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
@@ -67,12 +79,13 @@ def name_lanes(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> dict[tup
     """Return the name of each (primitive, node) lane, with its member if the title leaves that open."""
     node_names = shorten_node_names(nodes)
     names = {}
+    has_several = sum(bool(block.lanes) for block in blocks) > 1
     for block in blocks:
-        is_ambiguous = len(block.members) > 1 and (len(blocks) > 1 or block.shows_several_members)
+        is_ambiguous = len(block.members) > 1 and (has_several or block.shows_several_members)
         members = shorten_names(block.members, _MAX_MEMBER_EM, SMALL_FONT_SCALE) if is_ambiguous else {}
         for lane in block.lanes:
             # Beside the lane of another member, an unnamed one would seem to be the whole service.
-            is_named = lane.has_failed or block.shows_several_members
+            is_named = block.has_failed or block.shows_several_members
             member = members.get(lane.resource, "") if is_named else ""
             names[lane.resource, lane.node] = f"{member} {node_names[lane.node]}".strip()
     return names
@@ -115,11 +128,20 @@ def measure_margin(blocks: Sequence[ServiceBlock], lang: str) -> float:
     return max([measure_label(format_total(10.5, lang)), *widths]) + 2 * PADDING_EM
 
 
+def _choose_stretch(blocks: Sequence[ServiceBlock]) -> float:
+    """Return the stretch of a figure whose height is free."""
+    lanes = [lane for block in blocks for lane in block.lanes]
+    failed_count = sum(lane.has_failed for lane in lanes)
+    if len(lanes) <= _FEW_LANES:
+        return _WIDE_STRETCH_EM
+    return _MEDIUM_STRETCH_EM if failed_count <= _MANY_FAILED_LANES else _CROWDED_STRETCH_EM
+
+
 def measure_height(blocks: Sequence[ServiceBlock]) -> float:
     """Return a height at which the key and all lanes have ample room."""
-    lane_count = sum(len(block.lanes) for block in blocks)
-    roomy = len(blocks) * (_STRIP_EM + _MAX_EXTRA_STRIP_EM) + _ROOMY_LANE_EM * lane_count
-    return 3 * LINE_HEIGHT + min(roomy, RowHeights().measure_blocks(blocks) + 6)  # Many lanes are thinner than a few.
+    stretch = _choose_stretch(blocks)
+    lanes = sum(RowHeights().measure_lane(lane, stretch) for block in blocks for lane in block.lanes)
+    return 1.5 * LINE_HEIGHT + len(blocks) * (_STRIP_EM + _MAX_EXTRA_STRIP_EM) + lanes
 
 
 def label_columns(steps: Sequence[TimelineStep], nodes: Sequence[str], lang: str) -> list[StepLabel]:
@@ -163,7 +185,7 @@ def format_column(label: StepLabel, width: float, max_lines: int = _MAX_LABEL_LI
     room = width - _WORD_GAP_EM
     lines = wrap_text(f"{label.verb} {label.repeats}", room, SMALL_FONT_SCALE)
     is_too_wide = any(measure_label(word) > room for word in label.verb.split())
-    if label.symbol and (is_too_wide or width < _MIN_WORD_COLUMN_EM or len(lines) > max_lines):
+    if label.symbol and (is_too_wide or len(lines) > max_lines):
         lines = list(filter(None, [label.symbol, label.repeats]))
     elif is_too_wide:  # The user has zoomed out or narrowed the Axes.
         return [OTHER_SYMBOL]
@@ -191,8 +213,8 @@ def _split_at_hyphens(text: str) -> list[str]:
 class BlockChart(LaneChart):
     """The timeline of `all_blocks`, of which `blocks` fit. The block of `selected` is the last to be omitted.
 
-    With `steps`, x counts their columns. Otherwise, x is in seconds, and `end` is where the data stop. Call `fit` and
-    then `place_rows` before listing any marks.
+    With `steps`, x counts their columns. Otherwise, x is in seconds, and `end` is where the data stop. Call
+    `fit_charts` before listing any marks.
     """
 
     def __init__(
@@ -219,8 +241,11 @@ class BlockChart(LaneChart):
         self._reactions = list_reactions(blocks, timeline.start, self.boundaries) if self.has_columns else []
         self.longest_downtime = max((reaction.downtime for reaction in self._reactions), default=0)
         self.highest_counts = {block.service: block.highest_count for block in blocks}
+        self._failed = {block.service for block in blocks if block.has_failed}
         self.rows: list[_BlockRows] = []
         self.heights = RowHeights()
+        self.stretch = 0.0
+        """The room that the rows get; see `RowHeights.measure_lane`."""
         self.label_lines = _MAX_LABEL_LINES if not ax.axison else 0
         """The most lines under a column, or 0 if the Axes has tick labels instead."""
         self._names = _name_blocks(blocks, lang)
@@ -281,11 +306,15 @@ class BlockChart(LaneChart):
         return self._column_lines[max_lines]
 
     def _format_last_step(self) -> list[str]:
-        """Return the words of the last step for the margin, if its column has only its symbol."""
+        """Return the words of the last step for the margin, if its column has only its symbol or is too narrow."""
         own_lines = self.format_columns().get(len(self.labels))
-        if not own_lines or own_lines[0] != self.labels[-1].symbol:
+        if not own_lines:
             return []
         label = self.labels[-1]
+        if own_lines[0] != label.symbol:
+            if self.scale.unit >= _MIN_WORD_COLUMN_EM or not label.details:
+                return []
+            label = StepLabel(OTHER_SYMBOL, label.details[0], details=label.details[1:])  # They follow the verb.
         lines = format_column(label, self.width - self.margin_x + _WORD_GAP_EM, min(self.label_lines, 3))
         return [] if lines[0] == label.symbol else lines
 
@@ -297,7 +326,8 @@ class BlockChart(LaneChart):
         for x, lines in self.format_columns().items():
             label = self.labels[x - 1]
             hidden = [text for text in label.details if self.steps[x - 1].seconds and text not in " ".join(lines)]
-            if lines[0] in (label.symbol, OTHER_SYMBOL) or hidden:
+            has_margin_words = x == len(self.labels) and self._format_last_step()
+            if (lines[0] in (label.symbol, OTHER_SYMBOL) and not has_margin_words) or hidden:
                 lengths.setdefault(f"{label.symbol or OTHER_SYMBOL} {label.verb}", []).extend(hidden)
         texts = [f"{verb} {join_with_commas(details, self.lang)}".strip() for verb, details in lengths.items()]
         # The words of a shared column can take several rows, but must leave room for the chart.
@@ -320,8 +350,8 @@ class BlockChart(LaneChart):
         return [KeyEntry(text, color=self.palette.error, gid="omitted") for text in texts]
 
     def list_legend(self) -> list[KeyEntry]:
-        """Return an entry of the key for each kind of mark that is drawn."""
-        entries = self._list_symbol_key()
+        """Return an entry of the key for each kind of mark that is drawn, and is not named where it is."""
+        entries: list[KeyEntry] = []
         lanes: list[Lane] = []
         counted: list[Lane] = []
         outages: list[Outage] = []
@@ -329,12 +359,18 @@ class BlockChart(LaneChart):
             block, bars = self.convert(original)
             outages += bars
             lanes += block.lanes
-            counted += filter(self._shows_count, block.lanes)
+            counted += block.lanes if self._shows_counts(block) else ()
         is_named = len(self.all_blocks) > 1
         duplicated = {block.name if is_named else "": block.duplicated.current for block in self.blocks}
         entries += self.list_outage_key(outages, duplicated)
         entries += self.list_lane_key(lanes, has_conflict=any(outage.state == "conflict" for outage in outages))
-        return entries + self.list_count_key(counted)
+        entries += self.list_count_key(counted)
+        labels = [mark for mark in self.list_marks() if isinstance(mark, Label)]
+        named = {label.text for label in labels if label.gid in ("word", "state", "banned")}
+        down = translate("plot.down", self.lang)
+        if any(label.gid == "status" and down in label.text for label in labels):
+            named.add(down)
+        return self._list_symbol_key() + [entry for entry in entries if not named.issuperset(entry.text.split(" / "))]
 
     @cached_property
     def _tall_strips(self) -> set[str]:
@@ -354,10 +390,22 @@ class BlockChart(LaneChart):
 
         while self.label_lines > 2 and is_crowded():
             self.label_lines -= 1
-        if is_crowded() and (self.scale.unit >= _MIN_THIN_COLUMN_EM or not self.has_columns):
-            self.heights = self.heights._replace(count_lane=ONE_LINE_EM)
-        if self.label_lines > 1 and is_crowded():
+        self._select_blocks(height)
+        if not is_crowded():
+            return
+        # They give up more only for a lane that something happened to, or to show all nodes of a single service.
+        thin = self.heights._replace(count_lane=ONE_LINE_EM)
+        is_wide = self.scale.unit >= _MIN_THIN_COLUMN_EM or not self.has_columns
+        least = (thin if is_wide else self.heights).measure_blocks(self.all_blocks)
+        can_show_all = len(self.all_blocks) == 1 and least + min(self.measure_labels(), LINE_HEIGHT + 0.1) <= height
+        if self.label_lines > 1 and (can_show_all or self.hides_events):
             self.label_lines = 1
+            self._select_blocks(height)
+        if is_wide and is_crowded() and (can_show_all or self.hides_events):
+            self.heights = thin
+            self._select_blocks(height)
+
+    def _select_blocks(self, height: float) -> None:
         room = height - self.measure_labels()
         self.blocks = select_blocks(self.all_blocks, self.heights, room, self.selected, self._concerned_lanes)
 
@@ -369,9 +417,7 @@ class BlockChart(LaneChart):
     def hides_events(self) -> bool:
         """Whether a lane that something happened to does not fit."""
         shown = {(lane.resource, lane.node) for block in self.blocks for lane in block.lanes}
-        lanes = ((block, lane) for block in self.all_blocks for lane in block.lanes)
-        omitted = ((block, lane) for block, lane in lanes if (lane.resource, lane.node) not in shown)
-        return any(is_needed(block, lane, self._concerned_lanes) for block, lane in omitted)
+        return not shown.issuperset(find_needed_lanes(self.all_blocks, self._concerned_lanes))
 
     def _find_lanes(self, step: TimelineStep, blocks: Sequence[ServiceBlock]) -> dict[Lane, str]:
         """Return the first lane of each node that a step concerned, with the symbol of the first action there.
@@ -386,50 +432,50 @@ class BlockChart(LaneChart):
                     by_node.setdefault(lane.node, (lane, label.symbol or OTHER_SYMBOL))
         return dict(by_node.values())
 
-    def arrange(self, height: float, key: Sequence[Sequence[KeyEntry]]) -> list[Mark]:
-        """Place the blocks below the key from `fit_charts`, and return the marks of the key."""
-        top = len(key) * LINE_HEIGHT
-        self.place_rows(top, self.measure_stretch(height - top))
-        return self.list_key_marks(key, top=0)
-
     def measure_stretch(self, height: float) -> float:
-        """Return the height to which the thinnest lanes can grow if the blocks share `height`."""
-        lanes = [lane for block in self.blocks for lane in block.lanes]
+        """Return the largest stretch at which the blocks fit into `height`."""
+        if height == inf:
+            return min(_choose_stretch(self.blocks), _MEDIUM_STRETCH_EM)
         height -= self.measure_labels()
-        stretch = min(height / max(len(lanes), 1), _MAX_LANE_EM if self.label_lines else inf)
-        while stretch > 1:
-            strips = sum(self._measure_strip(block, stretch) for block in self.blocks)
-            if strips + sum(max(stretch, self.heights.measure_lane(lane)) for lane in lanes) <= height:
-                break
-            stretch -= 0.05
-        return stretch
+        lanes = [lane for block in self.blocks for lane in block.lanes]
+
+        def measure_rows(tenths: int) -> float:
+            strips = sum(self._measure_strip(block, tenths / 10) for block in self.blocks)
+            return strips + sum(self.heights.measure_lane(lane, tenths / 10) for lane in lanes)
+
+        limit = _MAX_STRETCH_EM if self.has_counts else _MAX_PLAIN_STRETCH_EM
+        tenths = range(round(10 * (limit if self.label_lines else height + ROOMY_LANE_EM)))
+        return max(0, bisect_right(tenths, height, key=measure_rows) - 1) / 10
 
     def _measure_strip(self, block: ServiceBlock, stretch: float) -> float:
-        roomy = clamp(stretch, ONE_LINE_EM, _STRIP_EM) + clamp(stretch - 2, 0, 2) * _MAX_EXTRA_STRIP_EM / 1.2
+        roomy = clamp(0.6 * stretch, ONE_LINE_EM, _STRIP_EM) + clamp(stretch / 2 - 1.4, 0, 1) * _MAX_EXTRA_STRIP_EM
         return max(roomy, self.heights.measure_strip(block))
 
-    def place_rows(self, top: float, stretch: float) -> None:
-        """Set the `rows` from `top` downward, and their `bottom`. `stretch` is the least height of a lane."""
-        gap = clamp(_GAP_EM * (stretch - 1.5), 0.1, 0.35)
+    def place_rows(self, top: float) -> None:
+        """Set the `rows` from `top` downward, and their `bottom`."""
+        gap = 0.0
         self.rows = []
         for block in self.blocks:
-            strip_top = top + gap
-            top += self._measure_strip(block, stretch)
-            strip_bottom = top - gap
+            height = self._measure_strip(block, self.stretch)
+            # A strip is closer to its own lanes than to the rows above it.
+            margin = clamp((height - ONE_LINE_EM) / 3, 0.1, 0.3)
+            strip = top + margin, top + height - margin
+            top += height
             lanes = []
             for lane in block.lanes:
-                height = max(stretch, self.heights.measure_lane(lane))
+                height = self.heights.measure_lane(lane, self.stretch)
+                gap = min(height / 9, _MAX_GAP_EM)
                 lanes.append(LaneRow(top, top + height - gap))
                 top += height
-            self.rows.append(_BlockRows(strip_top, strip_bottom, tuple(lanes)))
+            self.rows.append(_BlockRows(*strip, tuple(lanes)))
         self.bottom = top - gap
         self._marked = [self._find_lanes(step, self.blocks) for step in self.steps]
 
     # The marks
 
-    def _shows_count(self, lane: Lane) -> bool:
-        is_single = len(self.all_blocks) == 1
-        return bool(lane.resource) and self.has_counts and (lane.has_failed or is_single)
+    def _shows_counts(self, block: ServiceBlock) -> bool:
+        is_subject = block.service in self._failed or len(self.all_blocks) == 1
+        return bool(block.primitive) and self.has_counts and is_subject
 
     def list_marks(self, time: float = inf, view: ClusterView | None = None) -> list[Mark]:
         """Return the marks of the blocks as they were at `time`, when the diagram showed `view`."""
@@ -440,7 +486,7 @@ class BlockChart(LaneChart):
         marks = []
         for block, rows, end in zip(self.blocks, self.rows, times, strict=True):
             past = block.crop(-inf, end)
-            key = past, self.scale.end
+            key = past, rows, self.scale.end
             if key not in self._block_marks:  # Many moments of an animation look the same.
                 self._block_marks[key] = self._list_block_marks(block, past, rows)
             marks += self._block_marks[key]
@@ -449,31 +495,30 @@ class BlockChart(LaneChart):
 
     def _list_block_marks(self, block: ServiceBlock, past: ServiceBlock, rows: _BlockRows) -> list[Mark]:
         """Return the marks of a block, of which only `past` has happened."""
-        scene = Scene(self.width, self.height)
+        scene = Scene(self.width, inf)
         shown, outages = self.convert(past)
         self._add_heading(scene, past, rows, (shown, outages))
-        symbols = list(self._list_symbols(block, rows))
-        discs = tuple(Rect(label.x, label.y, SYMBOL_EM - 0.05, SYMBOL_EM - 0.05) for label in symbols)
-        if symbols:
-            scene.marks += [Shapes(discs, self.background, self.palette.border, is_round=True, zorder=2.5), *symbols]
-
+        highest = self.highest_counts[block.service] if self._shows_counts(block) else 0
+        named: set[str] = set()
         for final, lane, row in zip(block.lanes, shown.lanes, rows.lanes, strict=True):
-            words = Scene(self.width, self.height)  # Each lane has its own space, and its numbers come first.
+            space = LaneSpace(row)
             y = (row.top + row.bottom) / 2
             name = self._lane_names[lane.resource, lane.node]
             scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", gid="name"))
             self.add_lane(scene, lane, row)
-            if self._shows_count(final):
-                self.add_counts(scene, lane, row, self.highest_counts[block.service])
-                self.add_numbers(words, lane, row)
-                color = self.palette.error if lane.is_at_threshold() else None
+            if highest:
+                self.add_counts(space, lane, highest)
+                count = lane.fail_count.current
+                color = self.palette.error if lane.is_at_threshold() else None if count else self.palette.muted
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
-                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(lane.fail_count.current))
-            for symbol in symbols:
-                words.reserve(symbol.rect)
-            self.add_states(words, lane, row)
-            scene.marks += words.marks
+                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(count))
+            for number, symbol in self._list_symbols(final, row):
+                self.add_symbol(space, number, symbol)
+            self.add_states(space, lane)
+            self.name_marks(space, lane, highest, named)
+            self.mask_grid(space, self._grid)
+            scene.marks += space.marks
         return scene.marks
 
     def _add_heading(self, scene: Scene, past: ServiceBlock, rows: _BlockRows, bars: _Bars) -> None:
@@ -493,25 +538,30 @@ class BlockChart(LaneChart):
         total = format_total(past.downtime.current, self.lang)
         scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
 
-    def _list_symbols(self, block: ServiceBlock, rows: _BlockRows) -> Iterator[Label]:
-        """Yield the symbol of each step in the lanes that it concerned, unless the columns are narrow."""
-        scale = self.full_scale
-        for number, (step, symbols) in enumerate(zip(self.steps, self._marked, strict=True), 1):
-            if not self.has_columns or step.is_quiet or not scale.left <= number <= scale.right:
+    def _list_symbols(self, lane: Lane, row: LaneRow) -> Iterator[tuple[int, str]]:
+        """Yield the column and the symbol of each step that concerned a lane, unless its label names the node."""
+        # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
+        if not self.has_columns or self.scale.unit < (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM):
+            return
+        for number, lines in self.format_columns().items():
+            step, symbols = self.steps[number - 1], self._marked[number - 1]
+            if step.is_quiet or lane not in symbols:
                 continue
-            for lane, row in zip(block.lanes, rows.lanes, strict=True):
-                # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
-                has_room = scale.unit >= (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM)
-                if has_room and lane in symbols:
-                    x = scale.locate(number - 0.5) + SYMBOL_EM / 2 + 0.05
-                    yield Label(x, row.label_y, symbols[lane], gid=f"symbol:{number}")
+            has_all_words = "".join(lines).replace(" ", "") == str(self.labels[number - 1]).replace(" ", "")
+            if not has_all_words or step.nodes != (lane.node,):
+                yield number, symbols[lane]
+
+    @cached_property
+    def _grid(self) -> list[float]:
+        """The position at which each visible step begins."""
+        starts = [number + 0.5 for number in range(len(self.steps))] if self.has_columns else self.times
+        return [self.full_scale.locate(x) for x in starts if self.full_scale.overlaps(x, x)]
 
     def list_column_marks(self) -> list[Mark]:
-        """Return the gaps between the columns, and their labels if the Axes has no ticks."""
+        """Return the lines between the columns, which lie behind all bars, and their labels if the Axes has no ticks."""
         top = self.rows[0].top
-        edges = [number + 0.5 for number in range(len(self.steps)) if self.scale.overlaps(number + 0.5, number + 0.5)]
-        gaps = tuple(Rect(self.scale.locate(x), (top + self.bottom) / 2, 0.08, self.bottom - top) for x in edges)
-        marks: list[Mark] = [Shapes(gaps, self.background, zorder=2.2, gid="gaps")] if gaps else []
+        gaps = tuple(Rect(x, (top + self.bottom) / 2, 0.1, self.bottom - top) for x in self._grid)
+        marks: list[Mark] = [Shapes(gaps, self.background, zorder=1.1, gid="gaps")] if gaps else []
         if not self.label_lines:
             return marks
         for number, lines in self.format_columns().items():
@@ -544,19 +594,24 @@ class BlockChart(LaneChart):
 def fit_charts(
     charts: Sequence[BlockChart], notes: Sequence[KeyEntry], height: float, *, legend: bool = True
 ) -> list[list[KeyEntry]]:
-    """Keep what fits into a height that some charts share with their key. Return the key, which begins with `notes`."""
-    row_count = 0
-    # Omissions need notes, which can take another row and so cause more omissions.
+    """Place what fits into a height that some charts share. Return their key, which begins with `notes`."""
+    row_count = int(legend)  # The rows keep their place when the key gets its first entry.
+    # Omissions need notes, and lower lanes have fewer words. Both can take another row of the key, and so on.
     while True:
+        share = (height - row_count * LINE_HEIGHT) / len(charts)
+        for chart in charts:
+            chart.fit(share)
+        stretch = min(chart.measure_stretch(share) for chart in charts)
         entries: list[KeyEntry] = []
         for chart in charts:
-            chart.fit((height - row_count * LINE_HEIGHT) / len(charts))
+            chart.stretch = stretch
+            chart.place_rows(row_count * LINE_HEIGHT)
             entries += chart.list_legend() if legend else []
         omissions = max((chart.list_notes() for chart in charts), key=len)
         key = charts[0].wrap_key([*notes, *omissions, *_sort_key(entries)])
         if len(key) <= row_count:
             return key
-        row_count = len(key)
+        row_count += 1
 
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from math import inf
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.views.timeline_blocks import Lane, ServiceBlock
 
-ONE_LINE_EM, _TWO_LINES_EM = 1.1, 2.05
+ONE_LINE_EM, _TWO_LINES_EM = 1.1, 2.15
+_QUIET_LANE_EM: Final = 2.3
+ROOMY_LANE_EM: Final = 6
+"""The height up to which a lane with failures grows faster than the others."""
+EQUAL_STRETCH_EM: Final = 2 * ROOMY_LANE_EM - _QUIET_LANE_EM
+"""The stretch at which all lanes are roomy."""
 
 
 class RowHeights(NamedTuple):
@@ -29,9 +34,13 @@ class RowHeights(NamedTuple):
         """Return the least height of a block's strip."""
         return 2 * ONE_LINE_EM if block.service in self.tall_strips else ONE_LINE_EM
 
-    def measure_lane(self, lane: Lane) -> float:
-        """Return the least height of a lane."""
-        return self.count_lane if lane.has_failed else ONE_LINE_EM
+    def measure_lane(self, lane: Lane, stretch: float = 0) -> float:
+        """Return the height of a lane. With growing `stretch`, the lanes that have failures become roomy first."""
+        if lane.has_failed:
+            return max(self.count_lane, min(stretch, ROOMY_LANE_EM)) + max(0, stretch - EQUAL_STRETCH_EM)
+        has_ban = any(lane.is_banned.values)  # Its word needs a second line.
+        early = min(stretch if has_ban else stretch * _QUIET_LANE_EM / ROOMY_LANE_EM, _QUIET_LANE_EM)
+        return max(ONE_LINE_EM, early + max(0, stretch - ROOMY_LANE_EM))
 
     def measure_blocks(self, blocks: Sequence[ServiceBlock]) -> float:
         """Return the least height of some blocks."""
@@ -50,28 +59,35 @@ def select_blocks(
     ranked = sorted(blocks, key=lambda block: _rank_block(block, selected, marked), reverse=True)
     lanes = [(block, lane) for block in ranked for lane in _sort_lanes(block, marked)]
     # A service is misread without a node that it ran on, so each block is completed before the next begins.
-    lanes.sort(key=lambda pair: not is_needed(pair[0], pair[1], marked))
-    kept: dict[str, list[Lane]] = {}
-    for block, lane in lanes:
-        height = heights.measure_lane(lane) + (0 if block.service in kept else heights.measure_strip(block))
+    needed = find_needed_lanes(ranked, marked)
+    rows: list[tuple[ServiceBlock, Lane | None]] = []
+    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) in needed]
+    rows += [(block, None) for block in ranked if _is_eventful(block, marked)]
+    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) not in needed]
+    rows += [(block, None) for block in ranked]
+    kept: dict[str, list[Lane | None]] = {}
+    for block, lane in rows:
+        height = heights.measure_lane(lane) if lane else 0
+        height += 0 if block.service in kept else heights.measure_strip(block)
         if height <= room or not kept:
             kept.setdefault(block.service, []).append(lane)
             room -= height
-    for block in ranked:
-        if block.service not in kept and (heights.measure_strip(block) <= room or not kept):
-            kept[block.service] = []
-            room -= heights.measure_strip(block)
     shown = [block for block in blocks if block.service in kept]
     return tuple(
         block._replace(lanes=tuple(lane for lane in block.lanes if lane in kept[block.service])) for block in shown
     )
 
 
-def is_needed(block: ServiceBlock, lane: Lane, marked: Collection[Lane]) -> bool:
-    """Return whether anything happened to a service, and it ran or failed on a node or anything happened there."""
-    has_changed = bool(lane.state.times or lane.is_banned.times)
-    is_used = any(lane.role.values) or lane.has_failed or has_changed or lane in marked
-    return is_used and _is_eventful(block, marked)
+def find_needed_lanes(blocks: Sequence[ServiceBlock], marked: Collection[Lane]) -> set[tuple[str, str]]:
+    """Return the (primitive, node) lanes of the services that anything happened to, unless nothing happened there."""
+    lanes = [lane for block in blocks if _is_eventful(block, marked) for lane in block.lanes]
+    used = [
+        lane for lane in lanes if any(lane.role.values) or lane.has_failed or lane.is_banned.times or lane in marked
+    ]
+    for lane in lanes:  # One lane is enough to show the states of a node.
+        if lane.state.times and all(lane.node != other.node for other in used):
+            used.append(lane)
+    return {(lane.resource, lane.node) for lane in used}
 
 
 def _is_eventful(block: ServiceBlock, marked: Collection[Lane]) -> bool:

@@ -5,24 +5,27 @@ Lengths are multiples of the font size, and y points down.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from math import floor, inf
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from math import floor, inf, nextafter
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.cib.score import format_score
 from hasim.i18n import translate
 from hasim.plotting._axes import blend, clamp, mix_colors
-from hasim.plotting._marks import Box, Label, Rect, Rule, Scene, list_state_marks
+from hasim.plotting._marks import Box, Label, Mark, Rect, Rule, Scene, Segments, Shapes, list_state_marks
+from hasim.plotting._sugiyama import Point
 from hasim.plotting._time_chart import PADDING_EM, SWATCH, SYMBOL_EM, KeyEntry, TimeChart, measure_label
 from hasim.views.states import RESOURCE_STATES, StateStyle
 from hasim.views.timeline_blocks import Lane
-from hasim.views.timeline_series import LANE_STATES
+from hasim.views.timeline_series import LANE_STATES, Period
 
 _TWO_LINES_EM: Final = 1.85
-_NUMBER_GAP_EM: Final = 0.2
-_ZERO_GAP_EM: Final = 0.45
-"""The additional gap before a count of 0, without which 1 and 0 would read as 10."""
+_MIN_TALL_LANE_EM, _HEADROOM_EM = 4.1, 1.1
+"""A tall lane has room above its threshold, for the word and for the highest number."""
+_COUNT_LINE_EM, _LINE_GAP_EM, _NUMBER_GAP_EM = 0.19, 0.12, 0.25
+_DIGIT_HEIGHT_EM, _WORD_HEIGHT_EM = 0.68, 0.9
 _BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
@@ -38,28 +41,54 @@ class LaneRow(NamedTuple):
         return self.bottom - self.top >= _TWO_LINES_EM
 
     @property
-    def bar_height(self) -> float:
-        """The height of the bar of the resource."""
-        return clamp((self.bottom - self.top) / 5, 0.4, 0.8)
-
-    @property
-    def bar_y(self) -> float:
-        """The middle of the bar of the resource."""
-        return self.bottom - SYMBOL_EM / 2
-
-    @property
     def floor(self) -> float:
-        """The height of a fail count of 0."""
-        return self.bar_y - self.bar_height / 2
+        """The top of the bar of the resource."""
+        return self.bottom - clamp((self.bottom - self.top) / 7, 0.4, 0.7)
 
     @property
     def label_y(self) -> float:
         """The middle of the labels and symbols above the bar, or on it in a thin lane."""
-        return max(self.bar_y - 1.15, self.top + 0.45) if self.has_two_lines else self.bar_y
+        return self.floor - 0.62 if self.has_two_lines else (self.top + self.bottom) / 2
 
     def locate(self, count: int, highest: int) -> float:
         """Return the height of a fail count, if `highest` fills the lane."""
-        return self.floor - max(0.15, (self.floor - self.top) * min(1, count / highest))
+        zero = self.floor - _LINE_GAP_EM
+        ceiling = self.top + (_HEADROOM_EM if self.bottom - self.top >= _MIN_TALL_LANE_EM else _LINE_GAP_EM / 2)
+        return zero - max(0.15, (zero - ceiling) * min(1, count / highest)) if count else zero
+
+
+class LaneSpace:
+    """The numbers and words of a lane, which keep clear of its lines and of each other."""
+
+    def __init__(self, row: LaneRow) -> None:
+        self.row = row
+        self.marks: list[Mark] = []
+        self._lines: list[Rect] = []
+        self._texts: list[Rect] = []
+
+    def reserve_line(self, start: Point, end: Point, width: float) -> None:
+        """Keep later labels off a horizontal or vertical line."""
+        (x, y), (end_x, end_y) = start, end
+        self._lines.append(Rect((x + end_x) / 2, (y + end_y) / 2, abs(end_x - x) + width, abs(end_y - y) + width))
+
+    def reserve(self, rect: Rect) -> None:
+        """Keep later labels out of a rectangle."""
+        self._texts.append(rect)
+
+    def place(
+        self, candidates: Iterable[Label], height: float = _WORD_HEIGHT_EM, *, hides_lines: bool = False
+    ) -> Label | None:
+        """Add and return the first label that has free space for letters of this height, if there is one."""
+        for label in candidates:
+            rect = label.rect._replace(height=height)
+            is_inside = self.row.top <= rect.top and rect.bottom <= self.row.bottom
+            if not is_inside or any(map(rect.overlaps, self._texts)):
+                continue
+            if hides_lines or not any(map(rect.overlaps, self._lines)):
+                self.marks.append(label)
+                self._texts.append(rect._replace(height=1))
+                return label
+        return None
 
 
 def format_current_count(lane: Lane, lang: str) -> str:
@@ -72,6 +101,10 @@ def format_current_count(lane: Lane, lang: str) -> str:
 
 class LaneChart(TimeChart):
     """A time plot that can draw lanes, and list their key."""
+
+    @cached_property
+    def _lane_fill(self) -> str:
+        return blend(self.ax, self.palette.muted, 0.1)
 
     def _list_role_boxes(self, rect: Rect, role: str) -> tuple[Box, ...]:
         """Return the bar of a role: solid while it runs, striped lengthwise if promoted, and otherwise hollow."""
@@ -94,10 +127,8 @@ class LaneChart(TimeChart):
         """Return the hollow bar that takes the place of a banned resource's bar."""
         return Box(rect, self.background, self.palette.error, zorder=1.9)
 
-    def _get_count_fill(self, *, is_at_threshold: bool) -> str:
-        if is_at_threshold:
-            return mix_colors(self.palette.error, self.background, 0.27)
-        return mix_colors(self.palette.warning, self.background, 0.38)
+    def _get_count_color(self, *, is_at_threshold: bool) -> str:
+        return self.palette.error if is_at_threshold else self.palette.warning
 
     def list_lane_key(self, lanes: Sequence[Lane], *, has_conflict: bool) -> list[KeyEntry]:
         """Return an entry for each visible role, and for each look of the visible states of the nodes.
@@ -129,14 +160,12 @@ class LaneChart(TimeChart):
         return entries
 
     def list_count_key(self, lanes: Sequence[Lane]) -> list[KeyEntry]:
-        """Return the entries for the fail counts and their thresholds, which the lanes also give in numbers."""
-        bars = [bar for lane in lanes for bar in lane.list_count_bars() if self.scale.overlaps(bar.start, bar.end)]
-        visible = {bar.value for bar in bars}
+        """Return the entries for the threshold and, in a comparison, whose titles do not name it, the fail count."""
+        bars = (bar for lane in lanes for bar in lane.list_count_bars())
         entries = []
-        for is_at_threshold, message in ((False, "plot.fail_count"), (True, "plot.at_threshold")):
-            if is_at_threshold in visible:
-                box = Box(SWATCH, self._get_count_fill(is_at_threshold=is_at_threshold))
-                entries.append(KeyEntry(translate(message, self.lang), (box,)))
+        if self.is_compared and any(self.scale.overlaps(start, end) for start, end, _ in bars):
+            line = Rule((0, 0), (0, 0), self.palette.warning, _COUNT_LINE_EM)
+            entries.append(KeyEntry(translate("plot.fail_count", self.lang), (line,)))
         thresholds = (period for lane in lanes for period in lane.threshold.list_periods() if period.value)
         if any(self.scale.overlaps(start, end) for start, end, _ in thresholds):
             line = Rule((0, 0), (0, 0), self.palette.error, is_dashed=True)
@@ -147,67 +176,104 @@ class LaneChart(TimeChart):
         """Add the background of a lane, and a bar for each period in which the resource had a role or a ban there."""
         width = self.full_scale.locate(inf)
         background = Rect(width / 2, (row.top + row.bottom) / 2, width, row.bottom - row.top)
-        scene.marks.append(Box(background, blend(self.ax, self.palette.muted, 0.07), zorder=1, gid="lane"))
+        scene.marks.append(Box(background, self._lane_fill, zorder=1, gid="lane"))
         for start, end, is_banned in lane.is_banned.list_periods():
-            rect = self.locate_bar(start, end, row.floor, row.floor + row.bar_height)
+            rect = self.locate_bar(start, end, row.floor, row.bottom)
             if is_banned and rect:
                 box = self._create_ban_box(rect)._replace(gid=f"ban:{lane.resource}@{lane.node}")
                 scene.marks += list_state_marks(box, _BAN_STYLE)
         for start, end, role in lane.role.list_periods():
-            rect = self.locate_bar(start, end, row.floor, row.floor + row.bar_height)
+            rect = self.locate_bar(start, end, row.floor, row.bottom)
             if role and rect:
                 prefix = "current-" if end == inf else ""
                 bar, *stripes = self._list_role_boxes(rect, role)
                 bar = bar._replace(gid=f"{prefix}role:{lane.resource}@{lane.node}={role}")
                 scene.marks += [*list_state_marks(bar, RESOURCE_STATES[role]), *stripes]
 
-    def add_counts(self, scene: Scene, lane: Lane, row: LaneRow, highest: int) -> None:
-        """Add the thresholds and the bars of the fail counts. `highest` fills the lane."""
+    def add_counts(self, space: LaneSpace, lane: Lane, highest: int) -> None:
+        """Add the thresholds, and the fail count as a step line with its numbers. `highest` fills the lane."""
+        row = space.row
         for start, end, threshold in lane.threshold.list_periods():
             if threshold and self.scale.overlaps(start, end):
                 y = row.locate(threshold, highest)
                 ends = (self.scale.locate(start), y), (self.full_scale.locate(end), y)
-                scene.marks.append(Rule(*ends, self.palette.error, is_dashed=True, gid=f"threshold:{threshold}"))
+                rule = Rule(*ends, self.palette.error, is_dashed=True, gid=f"threshold:{threshold}")
+                space.marks.append(rule)
+                space.reserve_line(*ends, rule.width)
 
+        lines: dict[str, list[tuple[Point, Point]]] = {}
         for start, end, is_at_threshold in lane.list_count_bars():
-            rect = self.locate_bar(start, end, row.locate(lane.fail_count.get(start), highest), row.floor)
+            count = lane.fail_count.get(start)
+            rect = self.locate_bar(start, end, row.locate(count, highest), row.floor)
             if rect:
-                fill = self._get_count_fill(is_at_threshold=is_at_threshold)
-                scene.marks.append(Box(rect, fill, zorder=1.6, gid=f"failcount:{lane.node}"))
+                color = self._get_count_color(is_at_threshold=is_at_threshold)
+                fill = mix_colors(color, self.background, 0.24)
+                space.marks.append(Box(rect, fill, zorder=1.6, gid=f"failcount:{lane.node}"))
+                lines.setdefault(color, []).extend(self._trace_step(lane, row, start, end, highest))
+        width = _COUNT_LINE_EM if row.has_two_lines else _COUNT_LINE_EM / 2
+        for color, segments in lines.items():
+            space.marks.append(Segments(tuple(segments), color, width, gid=f"count-line:{lane.node}"))
+            for segment in segments:
+                space.reserve_line(*segment, width)
+        # The later numbers come first, because they matter more.
+        for period in reversed(lane.fail_count.list_periods()):
+            if self.scale.overlaps(period.start, period.end) and (period.value or period.start > self.scale.left):
+                self._add_number(space, lane, period, row.locate(period.value, highest))
 
-    def add_numbers(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
-        """Write each fail count where it begins. Of rising counts that have no room, only the last is written."""
-        labels: list[Label] = []
-        free_x = 0.0
-        locate = self.full_scale.locate
-        for start, end, count in lane.fail_count.list_periods():
-            if not self.scale.overlaps(start, end) or (not count and start <= self.scale.left):
-                continue
-            text = "∞" if count >= INFINITY else str(count)
-            width = measure_label(text, bold=True)
-            left = locate(start) + clamp((locate(end) - locate(start) - width) / 2, 0, _NUMBER_GAP_EM)
-            if self.has_columns:
-                # The number stays in the column of its step, and right of the step's symbol.
-                column = floor(max(start, self.scale.left) + 0.5)
-                left = max(locate(start) + _NUMBER_GAP_EM, locate(column - 0.5) + SYMBOL_EM + PADDING_EM)
-                left = max(left, free_x + (0 if count else _ZERO_GAP_EM))
-                left = max(min(left, locate(column + 0.5) - width - 0.05), free_x)
-                is_exceeded = end < column + 0.5 and lane.fail_count.get(end) > count
-                if is_exceeded and left + width > locate(end):
-                    continue
-            labels.append(Label(left + width / 2, row.label_y, text, bold=True, gid=f"count:{lane.node}"))
-            free_x = left + width + _NUMBER_GAP_EM
-        for label in reversed(labels):
-            if self.has_columns or scene.is_free(label):
-                scene.add(label)
-                if not row.has_two_lines:  # The number interrupts the bar of the resource.
-                    rect = label.rect._replace(height=0.9)
-                    scene.marks.append(Box(rect, self.background, rounding=0.2, zorder=2.4, gid="count-background"))
+    def _trace_step(
+        self, lane: Lane, row: LaneRow, start: float, end: float, highest: int
+    ) -> Iterator[tuple[Point, Point]]:
+        """Yield the lines of one fail count: from the previous count, along its own level, and down to 0."""
+        left, right = self.scale.locate(start), self.scale.locate(end)
+        y = row.locate(lane.fail_count.get(start), highest)
+        if start > self.scale.left:
+            yield (left, row.locate(lane.fail_count.get(nextafter(start, -inf)), highest)), (left, y)
+        yield (left, y), (right, y)
+        if end <= self.scale.right and not lane.fail_count.get(end):
+            yield (right, y), (right, row.locate(0, highest))
 
-    def add_states(self, scene: Scene, lane: Lane, row: LaneRow) -> None:
+    def _add_number(self, space: LaneSpace, lane: Lane, period: Period[int], level: float) -> None:
+        """Write a fail count where it begins, above or below its `level`, unless it is soon exceeded."""
+        start, end, count = period
+        text = "∞" if count >= INFINITY else str(count)
+        width = measure_label(text, bold=True)
+        left, right = self.full_scale.locate(start), self.full_scale.locate(end)
+        after = left + _NUMBER_GAP_EM + width / 2
+        x = min(after, right - width / 2 - (0 if end == inf else _NUMBER_GAP_EM))
+        label = Label(x, space.row.label_y, text, bold=True, gid=f"count:{lane.node}")
+        if space.row.has_two_lines and (right - left > width / 2 or end == inf):
+            offset = (_DIGIT_HEIGHT_EM + _COUNT_LINE_EM) / 2
+            ys = [level + side * (offset + gap) for gap in (_LINE_GAP_EM, 0.02) for side in (-1, 1)]
+            spots = [label._replace(y=y) for y in ys if y + _DIGIT_HEIGHT_EM / 2 < space.row.floor]
+            if space.place(spots, _DIGIT_HEIGHT_EM):
+                return
+        is_exceeded = end < inf and lane.fail_count.get(end) > count
+        is_brief = right - left < width + _NUMBER_GAP_EM
+        ends_column = self.has_columns and end >= floor(max(start, self.scale.left) + 0.5) + 0.5
+        if is_exceeded and is_brief and not ends_column:
+            return
+        # The number has no free place, so it interrupts the lines.
+        spots = [label._replace(x=x - shift) for shift in (0, width / 2, width)]
+        if placed := space.place(spots if self.has_columns else spots[:1], _DIGIT_HEIGHT_EM, hides_lines=True):
+            rect = placed.rect._replace(height=_WORD_HEIGHT_EM)
+            space.marks.append(Box(rect, self.background, rounding=0.2, zorder=2.4, gid="count-background"))
+
+    def add_symbol(self, space: LaneSpace, column: int, symbol: str) -> None:
+        """Add the symbol of a step on a disc, as near to the start of its column as the fail count allows."""
+        row = space.row
+        left = self.full_scale.locate(column - 0.5) + SYMBOL_EM / 2 + 0.05
+        xs = [left + share * (self.scale.unit - SYMBOL_EM - 0.1) for share in (0, 0.3, 0.6, 1)]
+        ys = [row.label_y, row.top + SYMBOL_EM / 2] if row.has_two_lines else [row.label_y]
+        spots = [Label(x, y, symbol, gid=f"symbol:{column}") for x in xs for y in ys]
+        if label := space.place(spots) or space.place(spots, hides_lines=True):
+            disc = Rect(label.x, label.y, SYMBOL_EM - 0.05, SYMBOL_EM - 0.05)
+            space.marks.append(Shapes((disc,), self.background, self.palette.border, is_round=True, zorder=2.5))
+            space.reserve(disc)
+
+    def add_states(self, space: LaneSpace, lane: Lane) -> None:
         """Add a box for each state of the node other than online, and the words of states and bans that fit."""
         for start, end, state in lane.state.list_periods():
-            rect = self.locate_bar(start, end, *row)
+            rect = self.locate_bar(start, end, *space.row)
             # A node that is back says so, because the last word in its lane would otherwise be a past state.
             is_back = state == "online" and start > self.scale.left and end == inf
             if rect is None or (state == "online" and not is_back):
@@ -216,26 +282,67 @@ class LaneChart(TimeChart):
             if not is_back:
                 prefix = "current-" if end == inf else ""
                 box = self._create_state_box(rect, style)._replace(gid=f"{prefix}state:{lane.node}={state}")
-                scene.marks += list_state_marks(box, style)
+                space.marks += list_state_marks(box, style)
 
             color = self.palette.muted if is_back else None
-            self._add_word(
-                scene, lane, row, (start, end), Label(0, 0, style.format_word(self.lang), color, gid="state")
-            )
+            bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
+            has_bar = any(value and since < end and until > start for since, until, value in bars)
+            if space.row.has_two_lines or not has_bar:  # In a thin lane, the word takes the place of a bar.
+                word = Label(0, 0, style.format_word(self.lang), color, gid="state")
+                row = space.row
+                self._add_word(space, start, end, word, [row.label_y, (row.top + row.floor) / 2, row.top + 0.55])
         for start, end, is_banned in lane.is_banned.list_periods():
-            if is_banned and row.has_two_lines:
+            if is_banned and space.row.has_two_lines:
                 word = Label(0, 0, _BAN_STYLE.format_word(self.lang), self.palette.error, gid="banned")
-                self._add_word(scene, lane, row, (start, end), word)
+                self._add_word(space, start, end, word, [space.row.label_y])
 
-    def _add_word(self, scene: Scene, lane: Lane, row: LaneRow, period: tuple[float, float], word: Label) -> None:
-        """Write a word at either end of a period, if there is room. In a thin lane, it takes the place of a bar."""
-        start, end = period
-        bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
-        has_bar = any(value and since < end and until > start for since, until, value in bars)
-        spare = self.scale.locate(end) - self.scale.locate(start) - measure_label(word.text)
+    def name_marks(self, space: LaneSpace, lane: Lane, highest: int, named: set[str]) -> None:
+        """Name the bars and lines of a lane where there is room, unless they are `named` already, and add to those.
+
+        `highest` is the fail count that fills the lane, or 0 if the lane shows no counts.
+        """
+        row = space.row
+        if not row.has_two_lines:
+            return
+
+        def name(start: float, end: float, message: str, color: str, *ys: float) -> None:
+            word = Label(0, 0, translate(message, self.lang), color, gid="word")
+            if word.text not in named and self._add_word(space, start, end, word, ys):
+                named.add(word.text)
+
+        # Any other word on the area of a count or on the outline of a state would seem to name that.
+        for start, end, is_at_threshold in lane.list_count_bars() if highest else ():
+            rect = self.locate_bar(start, end, row.locate(lane.fail_count.get(start), highest), row.floor)
+            if rect and is_at_threshold:
+                name(start, end, "plot.at_threshold", self.palette.error, rect.y)
+            if rect:
+                space.reserve(rect)
+        for time in lane.state.times:
+            x = self.scale.locate(time)
+            space.reserve_line((x, row.top), (x, row.bottom), 0)
+        for start, end, role in lane.role.list_periods():
+            if role:
+                style = RESOURCE_STATES[role]
+                color = self.palette.accent if role == "promoted" else style.get_color(self.palette)
+                name(start, end, style.message, color, row.label_y)
+        for start, end, threshold in lane.threshold.list_periods():
+            if threshold and highest:
+                y = row.locate(threshold, highest)
+                name(start, end, "plot.threshold_line", self.palette.error, y - 0.58, y + 0.62)
+
+    def mask_grid(self, space: LaneSpace, grid: Sequence[float]) -> None:
+        """Interrupt the vertical lines at the positions `grid` where they would cross a number or a word."""
+        rects = (mark.rect._replace(height=_WORD_HEIGHT_EM) for mark in space.marks if isinstance(mark, Label))
+        crossed = tuple(rect for rect in rects if any(rect.left < x < rect.right for x in grid))
+        if crossed:
+            space.marks.append(Shapes(crossed, self._lane_fill, zorder=1.15, gid="grid-mask"))
+
+    def _add_word(self, space: LaneSpace, start: float, end: float, word: Label, ys: Sequence[float]) -> bool:
+        """Write a word at one of some heights within a period, from the left, and return whether there was room."""
+        left = self.scale.locate(start)
+        spare = self.scale.locate(end) - left - measure_label(word.text)
+        if spare < 0:
+            return False
         padding = min(PADDING_EM, spare / 2)
-        left = self.scale.locate(start) + padding
-        last_left = self.scale.locate(start) + spare - padding
-        if (row.has_two_lines or not has_bar) and spare >= 0:
-            y = row.label_y + (0.1 if row.has_two_lines else 0)
-            scene.place(word._replace(x=x, y=y, align="left") for x in (min(left + SYMBOL_EM, last_left), last_left))
+        offsets = [padding, min(padding + SYMBOL_EM, spare - padding), spare / 2, spare - padding]
+        return bool(space.place(word._replace(x=left + offset, y=y, align="left") for y in ys for offset in offsets))

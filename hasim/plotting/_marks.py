@@ -1,31 +1,22 @@
 """The labels, boxes and lines of a plot that can show several moments.
 
-A plot lists its marks for each moment, and each distinct mark becomes one artist. If a mark is missing from some
+A plot lists its marks for each moment, and each distinct mark is drawn once. If a mark is missing from some
 moments, its gid ends with a mask such as ``|0110``, so that a page can switch between the moments of one SVG image.
 Lengths are multiples of the font size, and y points down.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
-from itertools import chain
-from math import ceil, nan
+from math import ceil
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import networkx as nx
-from matplotlib.artist import Artist
-from matplotlib.axes import Axes
-from matplotlib.lines import Line2D
-from matplotlib.patches import FancyBboxPatch, PathPatch
 from matplotlib.path import Path
-from matplotlib.transforms import Transform, TransformedPatchPath
 
-from hasim.plotting._axes import SMALL_FONT_SCALE, get_font_size, measure_text, mix_colors
+from hasim.plotting._axes import SMALL_FONT_SCALE, measure_text, mix_colors
 from hasim.plotting._sugiyama import Point
-from hasim.plotting._svg import BaselineText
 from hasim.views.states import StateStyle
 
 LINE_HEIGHT: Final = 1.15
@@ -33,8 +24,8 @@ DASHED: Final = (0, (2.5, 2))
 LineStyle: TypeAlias = str | tuple[float, tuple[float, ...]]
 LINE_STYLES: Final[dict[str, LineStyle]] = {"solid": "-", "dotted": (0, (1, 1.5)), "dashed": DASHED}
 """The dash pattern for each `StateStyle.line`."""
-_REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "lane")
-"""The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
+RULE_DASHES: Final = (4, 3)
+HATCH_LINE_EM, SHAPE_OUTLINE_EM = 0.12, 0.07
 _HATCH_SPACING_EM: Final = 0.6
 
 
@@ -102,6 +93,11 @@ class Label(NamedTuple):
     gid: str = "label"
 
     @property
+    def baseline(self) -> float:
+        """The y coordinate on which the letters stand."""
+        return self.y + 0.33 * self.scale
+
+    @property
     def rect(self) -> Rect:
         """The space that the text takes."""
         width = measure_text(self.text, self.scale, bold=self.bold)
@@ -166,6 +162,16 @@ class Rule(NamedTuple):
     gid: str = "rule"
 
 
+class Segments(NamedTuple):
+    """Horizontal and vertical lines whose ends meet in square corners."""
+
+    ends: tuple[tuple[Point, Point], ...]
+    color: str
+    width: float
+    zorder: float = 2.1
+    gid: str = "segments"
+
+
 class Hatch(NamedTuple):
     """Diagonal lines in a rectangle. The hatches of matplotlib need SVG ids, which would not be unique in a page."""
 
@@ -174,10 +180,10 @@ class Hatch(NamedTuple):
     zorder: float
     gid: str = "hatch"
 
-    def list_points(self) -> list[Point]:
-        """Return the two ends of each line, followed by a NaN point, at which matplotlib interrupts a path."""
+    def list_ends(self) -> list[tuple[Point, Point]]:
+        """Return the two ends of each line."""
         rect = self.rect
-        points = []
+        ends = []
         for index in range(1, ceil((rect.width + rect.height) / _HATCH_SPACING_EM)):
             # The line rises at 45 degrees from this offset along the lower side, and is clipped to the rectangle.
             offset = index * _HATCH_SPACING_EM - rect.height
@@ -185,8 +191,8 @@ class Hatch(NamedTuple):
             end_dx = min(rect.width, offset + rect.height)
             start = (rect.left + start_dx, rect.bottom - (start_dx - offset))
             end = (rect.left + end_dx, rect.bottom - (end_dx - offset))
-            points += [start, end, (nan, nan)]
-        return points
+            ends.append((start, end))
+        return ends
 
 
 class Shapes(NamedTuple):
@@ -207,7 +213,8 @@ class Shapes(NamedTuple):
         return Path.make_compound_path(*paths)
 
 
-Mark: TypeAlias = Label | Box | VertexLabel | Edge | Rule | Hatch | Shapes
+PlainMark: TypeAlias = Label | Box | Rule | Segments | Hatch | Shapes
+Mark: TypeAlias = PlainMark | VertexLabel | Edge
 
 
 def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:
@@ -257,123 +264,3 @@ class Scene:
 def format_gid(name: str, visible: Sequence[bool]) -> str:
     """Return the gid of an artist, given whether it is visible at each moment."""
     return name if all(visible) else f"{name}|{''.join('01'[flag] for flag in visible)}"
-
-
-def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
-    """Draw each distinct mark once, and return the artists.
-
-    `moments` has the marks of each frame of an animation. The gid (SVG id) of an artist records the frames that show
-    it, as in "label|0110".
-    """
-    em = get_font_size()
-    marks_by_moment = [set(marks) for marks in moments]
-    distinct_marks = dict.fromkeys(chain.from_iterable(moments))
-    visibilities = {mark: tuple(mark in marks for marks in marks_by_moment) for mark in distinct_marks}
-    if len(moments) > 1:
-        visibilities = _join_boxes(visibilities)
-    clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
-    draw_mark = _draw_reusable_mark if len(moments) > 1 else _draw_mark
-    artists = []
-    for mark, visibility in visibilities.items():
-        artist = draw_mark(ax, mark, em)
-        if not isinstance(mark, Edge | VertexLabel):  # networkx draws these in data coordinates.
-            artist.set_transform(transform)
-        if artist.axes is None:
-            artist.set_clip_path(clip_path)
-            ax.add_artist(artist)
-        artist.set_clip_on(False)
-        artist.set_gid(format_gid(mark.gid, visibility))
-        artists.append(artist)
-    return artists
-
-
-def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[bool, ...]]:
-    """Replace the plain boxes that differ only in their rectangles, and appear at the same moments, with `Shapes`."""
-    joined: dict[Mark, tuple[bool, ...]] = {}
-    groups: dict[tuple[Shapes, tuple[bool, ...]], list[Rect]] = defaultdict(list)
-    for mark, visibility in visibilities.items():
-        if isinstance(mark, Box) and mark.gid.startswith(_REPEATED_GIDS) and mark.outline == "none":
-            groups[Shapes((), mark.fill, zorder=mark.zorder, gid=mark.gid), visibility].append(mark.rect)
-        else:
-            joined[mark] = visibility
-    for (shapes, visibility), rects in groups.items():
-        joined[shapes._replace(rects=tuple(rects))] = visibility
-    return joined
-
-
-def _create_artist(mark: Label | Box | Rule | Hatch | Shapes, em: float) -> Artist:
-    """Return the matplotlib artist for a mark. `em` is the font size in points."""
-    if isinstance(mark, Label):
-        baseline_y = mark.y + 0.33 * mark.scale  # `mark.y` is the middle of the text.
-        text = BaselineText(mark.x, baseline_y, mark.text, color=mark.color, ha=mark.align)
-        text.set_fontsize(mark.scale * em)
-        text.set_fontweight("bold" if mark.bold else "normal")
-        return text
-    if isinstance(mark, Rule):
-        xs, ys = zip(mark.start, mark.end, strict=True)
-        line = Line2D(xs, ys, linewidth=mark.width * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
-        line.set_dashes((4, 3) if mark.is_dashed else (None, None))
-        return line
-    if isinstance(mark, Hatch):
-        points = mark.list_points()
-        x_data = [x for x, _ in points]
-        y_data = [y for _, y in points]
-        return Line2D(x_data, y_data, linewidth=0.12 * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
-    if isinstance(mark, Shapes):
-        return PathPatch(
-            mark.build_path(), facecolor=mark.fill, edgecolor=mark.outline, lw=0.07 * em, zorder=mark.zorder
-        )
-    rect = mark.rect
-    shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
-    style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}
-    return FancyBboxPatch((rect.left, rect.top), rect.width, rect.height, shape, zorder=mark.zorder, **style)
-
-
-def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
-    """Draw the name of a vertex with networkx, and return its artist."""
-    label = mark.label
-    vertex = mark.vertex
-    options: dict[str, Any] = {
-        "font_size": label.scale * em,
-        "font_weight": "bold" if label.bold else "normal",
-        "font_color": label.color,
-        "font_family": None,
-        "verticalalignment": "baseline",
-        "hide_ticks": False,
-    }
-    baseline_y = label.y + 0.33 * label.scale  # `label.y` is the middle of the text.
-    position = {vertex: (label.x, baseline_y)}
-    artist: Artist = nx.draw_networkx_labels(mark.graph, position, {vertex: label.text}, ax=ax, **options)[vertex]
-    return artist
-
-
-def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
-    """Draw an edge with networkx, and return its artist."""
-    # networkx can bend only arrow patches, which it returns in a list.
-    is_patch = edge.has_arrow or bool(edge.bend)
-    options: dict[str, Any] = {
-        "edge_color": edge.color,
-        "width": edge.width * em,
-        "style": [edge.style],
-        "arrows": is_patch,
-    }
-    if is_patch:
-        options |= {"arrowstyle": "-|>" if edge.has_arrow else "-", "arrowsize": 0.9 * em, "node_size": 0}
-        options["connectionstyle"] = f"arc3,rad={edge.bend}"
-    ends = {edge.source: edge.start, edge.target: edge.end}  # An edge ends at the outline of a box, not at its center.
-    pair = edge.source, edge.target
-    drawn: Any = nx.draw_networkx_edges(edge.graph, ends, [pair], nodelist=pair, ax=ax, hide_ticks=False, **options)
-    artist: Artist = drawn[0] if is_patch else drawn
-    return artist
-
-
-def _draw_mark(ax: Axes, mark: Mark, em: float) -> Artist:
-    if isinstance(mark, Edge):
-        return _draw_edge(ax, mark, em)
-    if isinstance(mark, VertexLabel):
-        return _draw_vertex_label(ax, mark, em)
-    return _create_artist(mark, em)
-
-
-_draw_reusable_mark: Final = lru_cache(maxsize=1024)(_draw_mark)
-"""The Board empties and reuses its Axes for each step, and many marks stay the same."""

@@ -44,9 +44,12 @@ PlacementGraph: TypeAlias = "nx.DiGraph[str]"
 # These lengths are multiples of the font size.
 _MIN_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT = 1.2, 5.2, 2.9, 1.7
 NOTE_WIDTH, STATE_WIDTH, NOTE_HEIGHT, FOOTER_HEIGHT, _MIN_EDGE_SPAN = 6.8, 7.3, 1.08, 1.2, 2.4
+_MIN_NOTE_WIDTH, _LONG_NOTE_WIDTH, _TWO_NOTE_LINES_ROW = 5, 8.3, 3.9
 _BADGES_WIDTH = 1.9
 """The room for the letter of a partition, and as much on the other side of the centered name."""
 MAX_WIDTH = 34
+MAX_NODE_SHARE: Final = 0.27
+"""The part of the width that the name of a node may take."""
 _INSTANCE_KINDS: Final = ("duplicate", "blocked", "failed", "dead", "untracked", "pending", "promoted", "running")
 INSTANCE_STATES: Final = {kind: RESOURCE_STATES[kind] for kind in _INSTANCE_KINDS} | {
     "reported": RESOURCE_STATES["running"]
@@ -176,21 +179,23 @@ class GraphLayout:
         self.groups = {name: group_of[name] for name in resources}
 
         width = min(self.width, MAX_WIDTH)
-        self._size_nodes(nodes, width)
+        self._size_nodes(nodes, width, height)
         self._size_resources(resources, width, height)
-        self._arrange_columns(width, height)
+        self._arrange_columns(width)
         self._arrange_resources(resources, height)
         self._arrange_nodes(nodes, height)
 
-    def _size_nodes(self, nodes: list[str], width: float) -> None:
-        """Set the labels of the nodes and the width of their boxes, in a graph that is `width` wide."""
-        self.node_names = shorten_names(nodes, 0.27 * width - 0.3, 1, bold=True)
+    def _size_nodes(self, nodes: list[str], width: float, height: float) -> None:
+        """Set the labels of the nodes and the width of their boxes, in a graph of this size."""
+        self.node_names = shorten_names(nodes, MAX_NODE_SHARE * width - 0.3, 1, bold=True)
         name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
         # Two nodes stand on both sides of the resources. In a column, each box has room for its partition's letter.
         badge_width = 0 if self.has_sides else _BADGES_WIDTH
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
         share = 0.22 if self.has_sides else 0.29
         preferred_width = min(NOTE_WIDTH, share * width)
+        if not self.has_sides and height / len(nodes) < _TWO_NOTE_LINES_ROW:  # A note takes one long line.
+            preferred_width = min(_LONG_NOTE_WIDTH, 0.42 * width)
         self._node_width = max(name_width + 0.6 + badge_width, preferred_width)
 
     def _size_resources(self, resources: list[str], width: float, height: float) -> None:
@@ -213,7 +218,7 @@ class GraphLayout:
         min_width = 3 if self._is_compact else 4.2
         self._resource_width = min(room, max(min_width, name_width + 0.9))
 
-    def _arrange_columns(self, width: float, height: float) -> None:
+    def _arrange_columns(self, width: float) -> None:
         """Center a graph of `width` in the Axes, and set the x coordinate of the resources."""
         self.left = (self.width - width) / 2 + 0.1
         self.right = (self.width + width) / 2 - 0.1
@@ -222,12 +227,8 @@ class GraphLayout:
         else:  # The resources stand on the right, but leave room for the arcs between them.
             free_width = width - self._node_width - self._resource_width
             arc_share = 0.25 if self._is_compact else 0.5
-            arc_width = min(free_width - _MIN_EDGE_SPAN, arc_share * free_width, 6)
+            arc_width = min(free_width - 2 * _MIN_EDGE_SPAN, arc_share * free_width, 6)
             self.center = self.right - max(0.4, arc_width) - self._resource_width / 2
-        # A label that reaches into these columns could be taken for part of a box.
-        self.columns = [Rect(self.center, height / 2, self._resource_width + 0.4, height)]
-        if not self.has_sides:
-            self.columns.append(Rect(self.left, height / 2, 2 * self._node_width + 0.6, height))
 
     def _arrange_resources(self, names: list[str], height: float) -> None:
         """Stack the boxes of the resources, with a line for the name of each group if there is room."""
@@ -281,7 +282,7 @@ class GraphLayout:
 
     def wrap_note(self, subject: str, text: str) -> list[str]:
         """Return the lines of a note under a node. Without a subject, it continues the note above it."""
-        width = self._node_width + 0.5
+        width = max(self._node_width + 0.5, _MIN_NOTE_WIDTH)
         one_line = f"{subject}: {text}"
         if subject and measure_text(one_line, SMALL_FONT_SCALE) <= width:
             return [one_line]

@@ -1,7 +1,7 @@
 """The boxes, edges, and labels of one moment of a placement plot.
 
-A label lies on its own edge if it touches no other. Otherwise, it becomes a note that names its resource, either under
-the node or in the last line of the plot.
+The label of an arrow lies on it, and that of an edge to a node is a note under the node that names its resource. What
+has no room there goes into the last line of the plot.
 """
 
 from __future__ import annotations
@@ -36,7 +36,6 @@ from hasim.plotting._placement_layout import (
     FOOTER_HEIGHT,
     INSTANCE_STATES,
     NOTE_HEIGHT,
-    NOTE_WIDTH,
     RANKS,
     STATE_WIDTH,
     STYLES,
@@ -378,14 +377,14 @@ class Drawing:
         return self._is_free(rect) and not self._is_crossed(rect, own)
 
     def _label_edge(self, edge: Edge, lines: Sequence[str]) -> bool:
-        """Try to put lines of text on an edge, and return whether there was room."""
+        """Try to put lines of text on an arrow, and return whether there was room."""
         layout = self._layout
         width = max(measure_text(line, SMALL_FONT_SCALE) for line in lines) + 0.2
         rect = self._find_place_on_edge(edge, width, len(lines) * NOTE_HEIGHT)
         if rect is None:
             return False
         # A box in the color of the background hides the edge behind the text.
-        is_in_group = edge.has_arrow and not edge.bend and layout.share_group(edge.source, edge.target)
+        is_in_group = not edge.bend and layout.share_group(edge.source, edge.target)
         self._add(Box(rect, layout.group_fill if is_in_group else layout.background))
         for row, line in enumerate(lines):
             self.marks.append(Label(rect.x, rect.top + (row + 0.5) * NOTE_HEIGHT, line, edge.color))
@@ -397,17 +396,13 @@ class Drawing:
         end_x, end_y = edge.end
         dx = abs(end_x - start_x)
         dy = abs(end_y - start_y)
-        max_hidden_share = 0.5 if edge.has_arrow else 0.4
-        if width > max_hidden_share * dx and height > max_hidden_share * dy:
+        if width > dx / 2 and height > dy / 2:
             return None
         is_vertical = not dx and not edge.bend
         fractions = (0.45,) if is_vertical else (0.5, 0.4, 0.6, 0.3, 0.7)  # From the middle of the edge outward.
         for fraction in fractions:
             x, y = edge.locate(fraction)
             rect = Rect(x, y, width, height)
-            # On an edge to a node, a label within a column of boxes could be taken for part of a box.
-            if not edge.has_arrow and any(map(rect.overlaps, self._layout.columns)):
-                continue
             padded = Rect(x, y, width + 0.3, height + 0.3)
             if self._is_free(rect) and not self._is_crossed(padded, edge):
                 return rect
@@ -431,7 +426,7 @@ class Drawing:
             self._footer_remarks[remark].append((edge.source, layout.names[edge.target]))
 
     def _label_node(self, node: str, edges: Mapping[Edge, Sequence[Phrase]]) -> None:
-        """Write the states of a node under it, followed by the phrases that do not fit on their edges."""
+        """Write the states of a node under it, followed by the phrases of its edges."""
         states = self._list_states(node)
         edges_by_phrase: dict[Phrase, list[Edge]] = defaultdict(list)
         for edge in sorted(edges, key=lambda edge: edge.start[1]):  # From top to bottom.
@@ -444,23 +439,16 @@ class Drawing:
         max_lines = int((self._layout.note_bottoms[node] - top) / NOTE_HEIGHT + 0.01)
         lines = self._wrap_states(node, states, max_lines)
 
-        # No label on an edge may take the room that the notes might need, which is two lines each.
-        height = min(max_lines, len(lines) + 2 * len(edges_by_phrase)) * NOTE_HEIGHT
-        reserved = Rect(rect.x, top + height / 2, 2 * NOTE_WIDTH - rect.width, height)
-        self._taken.append(reserved)
         lines += self._place_phrases(node, edges_by_phrase, max_lines - len(lines))
-        self._taken.remove(reserved)
         self._add_node_lines(rect, top, lines[:max_lines])
 
     def _place_phrases(
         self, node: str, edges_by_phrase: Mapping[Phrase, list[Edge]], max_lines: int
     ) -> list[_NodeLine]:
-        """Put each phrase on its edge, under the node, or in the footer. Return the lines to write under the node."""
+        """Put each phrase under the node, or else in the footer. Return the lines to write under the node."""
         lines: list[_NodeLine] = []
         previous_names: list[str] = []
         for phrase, edges in sorted(edges_by_phrase.items()):
-            if len(edges) == 1 and self._label_own_edge(edges[0], phrase):
-                continue
             names = [edge.source for edge in edges]
             # A note about the same resources as the one above it does not repeat their names.
             subjects = [""] if names == previous_names else self._layout.list_subjects(names)
@@ -519,12 +507,6 @@ class Drawing:
             joined = join_with_commas((text for text, _ in states), self._layout.lang)
             return [lines[0]._replace(text=joined)]
         return lines
-
-    def _label_own_edge(self, edge: Edge, phrase: Phrase) -> bool:
-        """Try to put a phrase on the edge from a resource to a node, and return whether that worked."""
-        # A label must match the line on which it lies, so it needs an edge that says nothing else.
-        kinds = set(self._graph.edges[edge.source, edge.target]["kinds"]) - {"running"}
-        return len(kinds) == 1 and phrase.color == edge.color and self._label_edge(edge, [phrase.text])
 
     def _add_node_lines(self, rect: Rect, top: float, lines: Sequence[_NodeLine]) -> None:
         """Write lines from `top` downward, aligned with the outer side of a node's box."""

@@ -18,6 +18,7 @@ from matplotlib.transforms import Affine2D
 from hasim.core.errors import check_name
 from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.display import format_duration
+from hasim.plotting._artists import draw_marks
 from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     blend,
@@ -30,7 +31,7 @@ from hasim.plotting._axes import (
     shorten_names,
     shorten_text,
 )
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, draw_marks, list_state_marks
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, list_state_marks
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.replay import Replay
@@ -307,7 +308,7 @@ class TimeChart:
         """Add a line for each step from `top` to `bottom`, or only a tick if they are crowded, and symbols below."""
         for x in sorted({round(self.scale.locate(step.time), 1) for step in steps}):
             start = (x, top if rows else bottom)
-            scene.marks.append(Rule(start, (x, bottom + PADDING_EM), self.palette.border, zorder=1.8, gid="step"))
+            scene.marks.append(Rule(start, (x, bottom + PADDING_EM), self.palette.border, zorder=1.1, gid="step"))
         for index, row in enumerate(rows):
             scene.marks += [label._replace(y=bottom + PADDING_EM + (index + 0.5) * LINE_HEIGHT) for label in row]
 

@@ -147,8 +147,8 @@ class PlotAccessor:
         with, after db". Fence devices and ping resources are pale while they simply run, and a label
         may replace their lines.
 
-        A resource and a node have at most one line. A label that does not fit on its line is written under the node or
-        at the bottom, after the name of its resource.
+        A resource and a node have at most one line. Its label stands under the node, after the name of its resource,
+        or at the bottom if there is no room.
 
         Parameters
         ----------
@@ -179,9 +179,9 @@ class PlotAccessor:
         the reaction in about its first half, and then the state in which it ended. All rows share one time scale, so a
         vertical line is one moment.
 
-        A block has a strip that shows when the service was down, and a lane for each of its nodes. A lane shows
-        whether the resource ran on that node, its fail count there against the migration threshold, its bans, the
-        state of the node, and the symbols of the steps that concerned it.
+        A block has a strip that shows when the service was down. A service that failed has a lane for every node, and
+        one that only followed it has none unless `resource` names it. A lane shows the fail count as a step line that
+        rises to the migration threshold, whether the resource ran on that node, its bans, and the state of the node.
 
         A new figure grows until every step has its words and every lane fits. A smaller Axes has symbols for the
         most common actions. Notes count the steps, services, lanes and fail counts that still do not fit.
@@ -217,9 +217,10 @@ class PlotAccessor:
     def history(self, ax: Axes | None = None, *, resource: _Names = None, **kwargs: Any) -> Axes:
         """Plot where each primitive actually ran over time.
 
-        A bar names its nodes. It is green while the resource runs, gray while it is stopped, and red while it is active
-        more than once although it is not a clone. If the rows do not fit, resources with the same history share a row,
-        and those that the last action affected are kept.
+        A bar names its nodes, and has the color of the node on which the resource runs or is promoted. It is pale green
+        for a clone on several nodes, gray while the resource is stopped, and red while it is active more than once
+        although it is not a clone. If the rows do not fit, resources with the same history share a row, and those that
+        the last action affected are kept.
 
         Parameters
         ----------

@@ -31,7 +31,7 @@ from hasim.views.alt_text import describe_failcounts
 from hasim.views.timeline_blocks import build_blocks, list_affected_services
 from hasim.views.timeline_columns import align_steps, merge_repeats
 
-_DEFAULT_WIDTH_EM, _MAX_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM, _DEFAULT_LANE_EM = 50, 100, 0.4, 1.3, 2.8
+_DEFAULT_WIDTH_EM, _MAX_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM = 50, 100, 0.4, 1.3
 _WRAP_SHARE: Final = 0.95
 """Font hinting can make a line a few percent wider than measured."""
 
@@ -80,15 +80,13 @@ def plot_comparison(
     text_height = _TEXT_LINE_EM * sum(map(len, [*titles, note_lines])) + (2 * _MARGIN_EM if note_lines else 0)
     room = size[1] / em_inches - text_height if size else inf
     key = fit_charts(charts, notes, room)
-    share = (room - len(key) * LINE_HEIGHT) / 2
-    stretch = min(chart.measure_stretch(share) for chart in charts) if size else _DEFAULT_LANE_EM
 
     # From top to bottom: each title with its chart, the key, and the notes.
     marks: list[Mark] = []
     y = 0.0
     for chart, title, color in zip(charts, titles, (None, upper.palette.accent), strict=True):
         marks += _list_lines(title, Label(-chart.indent, y, "", color, align="left", scale=1, bold=True, gid="title"))
-        chart.place_rows(y + len(title) * _TEXT_LINE_EM, stretch)
+        chart.place_rows(y + len(title) * _TEXT_LINE_EM)
         y = chart.bottom + chart.measure_labels()
     marks += upper.list_key_marks(key, y)
     y += len(key) * LINE_HEIGHT
@@ -124,7 +122,9 @@ def _create_charts(
     sides = merge_repeats(*align_steps([timeline.steps for timeline in timelines], comparison.action_times, ends))
     services = [name for each in timelines for name in list_affected_services(each, comparison.primitive)]
     services.append(comparison.primitive)
-    blocks_by_side = [build_blocks(timeline, services, selected=comparison.primitive) for timeline in timelines]
+    blocks_by_side = [
+        build_blocks(timeline, services, selected=comparison.primitive, folds=True) for timeline in timelines
+    ]
 
     pairs = zip(timelines, blocks_by_side, strict=True)
     indent = max(measure_names(timeline.nodes, blocks, lang) for timeline, blocks in pairs)

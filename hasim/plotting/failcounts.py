@@ -134,7 +134,7 @@ def plot_failcounts(
             return chart.draw([_list_time_marks(chart, legend=legend)])
         earlier = [step for number, step in enumerate(steps, 1) if number < chart.scale.left]
         key = fit_charts([chart], count_hidden_steps(earlier, "earlier", lang), chart.height, legend=legend)
-        return chart.draw([chart.arrange(chart.height, key) + chart.list_marks() + chart.list_column_marks()])
+        return chart.draw([chart.list_key_marks(key, top=0) + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
     title = _format_title(axes, blocks, lang, indent)
@@ -174,7 +174,7 @@ def _list_time_marks(chart: BlockChart, *, legend: bool) -> list[Mark]:
     """Return the marks of a chart over time, with the symbols of the steps below the blocks."""
     symbol_rows = chart.list_symbol_rows(chart.steps)
     height = chart.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM
-    key = chart.arrange(height, fit_charts([chart], [], height, legend=legend))
+    key = chart.list_key_marks(fit_charts([chart], [], height, legend=legend), top=0)
     scene = Scene(chart.width, chart.height)
     chart.add_symbol_rows(scene, chart.steps, symbol_rows, chart.rows[0].top, chart.bottom)
     return key + chart.list_marks() + scene.marks
@@ -236,7 +236,7 @@ def plot_recent_failcounts(
             continue
         if not indexes:
             continue
-        shared = chart.arrange(chart.height, current.key) + chart.list_column_marks()
+        shared = chart.list_key_marks(current.key, top=0) + chart.list_column_marks()
         title = _format_title(ax, chart.all_blocks, lang, indent, controls, has_counts=chart.has_counts)
         for index in indexes:
             marks[index] = shared + current.list_marks(times[index], moments[index].view if moments else None)
@@ -339,7 +339,7 @@ def _create_link(note: KeyEntry, page: int, color: str) -> KeyEntry:
 
 def _name_subject(blocks: Sequence[ServiceBlock]) -> str:
     """Return the resource that all lanes belong to, or "" if there are several services."""
-    block, *others = blocks
+    block, *others = [each for each in blocks if each.lanes] or blocks
     if others:
         return ""
     return block.service if block.shows_several_members else block.primitive

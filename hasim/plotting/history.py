@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import cached_property
+from itertools import cycle
 from math import inf
 from typing import Final, NamedTuple
 
@@ -16,6 +18,8 @@ from hasim.plotting._axes import (
     clamp,
     create_axes,
     finish_axes,
+    is_dark,
+    mix_colors,
     shorten_names,
     shorten_text,
     show_message,
@@ -25,6 +29,8 @@ from hasim.plotting._time_axis import ChartUpdater, set_time_axis
 from hasim.plotting._time_chart import (
     NAME_GAP_EM,
     PADDING_EM,
+    SWATCH,
+    KeyEntry,
     TimeChart,
     format_total,
     measure_label,
@@ -34,6 +40,7 @@ from hasim.plotting._time_chart import (
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_history
+from hasim.views.palette import LIGHT, NODE_COLORS
 from hasim.views.states import RESOURCE_STATES
 from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import (
@@ -88,6 +95,31 @@ def plot_history(
 class _HistoryChart(TimeChart):
     """The layout of the history: the strip for the client above one row per primitive."""
 
+    @cached_property
+    def _node_colors(self) -> dict[str, str]:
+        """The color of each node. In a large cluster, the first colors go to the nodes that ran a single instance."""
+        nodes = list(self.timeline.nodes)
+        if len(nodes) > len(NODE_COLORS):
+            hosts = {row.node for row in self.timeline.placement if row.resource not in self.timeline.cloned}
+            nodes.sort(key=lambda node: node not in hosts)
+        shades = [
+            *NODE_COLORS,
+            *(mix_colors(color, base, 0.45) for base in ("white", "black") for color in NODE_COLORS),
+        ]
+        return dict(zip(nodes, cycle(shades), strict=False))
+
+    def _list_node_key(self, rows: list[_Row]) -> list[KeyEntry]:
+        """Return an entry for each node that has a bar which is too narrow for its label."""
+        unlabeled = set()
+        for row in rows:
+            for start, end, segment in row.series.list_periods():
+                rect = self.locate_bar(start, end, 0, 1)
+                label = _list_labels(segment, self.node_names, self.lang)[-1]
+                if rect and measure_label(label) + PADDING_EM > rect.width:
+                    unlabeled.add(_find_host(segment))
+        nodes = [node for node in self.timeline.nodes if node in unlabeled]
+        return [KeyEntry(self.node_names[node], (Box(SWATCH, self._node_colors[node]),)) for node in nodes]
+
     def list_marks(self, rows: list[_Row], *, legend: bool) -> list[Mark]:
         """Return the marks of the key, the strip, the rows and the steps. A small Axes gets fewer details."""
         scene = Scene(self.width, self.height)
@@ -98,7 +130,8 @@ class _HistoryChart(TimeChart):
         has_strip = spare_height > 5 and any(client.status.values)
 
         downtime, duplicated = (series.current for series in accumulate_downtime(self.timeline, client))
-        entries = self.list_outage_key(outages, {"": duplicated}) if has_strip else []
+        entries = self._list_node_key(rows)
+        entries += self.list_outage_key(outages, {"": duplicated}) if has_strip else []
         has_key = legend and spare_height > 2
         key = self.wrap_key(self.count_symbols(steps) + entries) if has_key else []
         symbol_rows = self.list_symbol_rows(steps)
@@ -141,24 +174,30 @@ class _HistoryChart(TimeChart):
             scene.add(Label(0, bottom - row_height / 2, note, self.palette.muted, "left"))
 
     def _add_periods(self, scene: Scene, row: _Row, heights: tuple[float, float]) -> None:
-        """Add a labeled bar for each period of a row. An outline separates the bars of different nodes."""
+        """Add a labeled bar for each period of a row. An outline separates the bars of one node."""
         name = row.names[0]
         for start, end, segment in row.series.list_periods():
             state = self._classify(name, segment)
             style = RESOURCE_STATES[state]
+            outline = style.get_color(self.palette)
             if state == "duplicate":
                 fill = self.palette.error
                 text_color: str | None = self.background
                 zorder = 2.1
+            elif host := _find_host(segment):
+                fill = self._node_colors[host]
+                text_color = LIGHT.background if is_dark(fill) else LIGHT.text
+                outline = self.background
+                zorder = 2
             else:
                 fill = self.pale_fills[style.tone]
                 text_color = None
-                zorder = 2 if segment.nodes else 1
+                zorder = 2 if segment.nodes else 1.2
             gid = f"placement:{name}" if segment.nodes else "stopped"
             rect = self.locate_bar(start, end, *heights)
             labels = _list_labels(segment, self.node_names, self.lang)
             if rect:
-                box = Box(rect, fill, style.get_color(self.palette), zorder=zorder, gid=gid)
+                box = Box(rect, fill, outline, zorder=zorder, gid=gid)
                 scene.marks += list_state_marks(box, style)
                 self.label_bar(scene, rect, labels, text_color, "label")
         fitting = (text for text in labels if measure_label(text) <= self.width - self.margin_x + 0.5)
@@ -169,6 +208,12 @@ class _HistoryChart(TimeChart):
         if len(segment.nodes) > 1 and is_exclusive(self.timeline, name):
             return "duplicate"
         return "running" if segment.nodes else "stopped"
+
+
+def _find_host(segment: PlacementSegment) -> str:
+    """Return the one node on which a resource is promoted or else runs, or "" if there are several or none."""
+    nodes = segment.promoted or segment.nodes
+    return nodes[0] if len(nodes) == 1 else ""
 
 
 def _select_rows(rows: list[_Row], timeline: Timeline, capacity: int) -> list[_Row]:

@@ -17,7 +17,7 @@ from hasim.i18n import LANGUAGES
 from hasim.plotting._axes import DescribedFigure, clamp, convert_bounds, create_figure, get_font_size, select_fonts
 from hasim.plotting._block_chart import measure_height, measure_names
 from hasim.plotting.failcounts import build_recent_blocks, plan_layout, plot_failcounts, plot_recent_failcounts
-from hasim.plotting.placement import measure_graph, plot_placement
+from hasim.plotting.placement import measure_graph, measure_least_width, plot_placement
 from hasim.plotting.timeline_page import TimelinePage
 from hasim.replay.replay import Replay
 from hasim.views.cluster_builder import build_cluster_view
@@ -117,7 +117,8 @@ def _arrange(
     padding = _PADDING_EM * em
     header = get_font_size(mpl.rcParams["axes.titlesize"]) + float(mpl.rcParams["axes.titlepad"]) + 2
     title_height = 1.3 * header if title else 0
-    graph_width, graph_height = (length * em for length in measure_graph(build_cluster_view(session)))
+    view = build_cluster_view(session)
+    graph_width, graph_height = (length * em for length in measure_graph(view))
     graph_height += em + header
     timeline_width = (timeline.indent + timeline.width) * em + 3 * padding
     timeline_height = (timeline.height + timeline.footer) * em + header
@@ -127,7 +128,7 @@ def _arrange(
         width = 72 * width_inches
         is_stacked = bool(height_inches) and _should_stack(width, 72 * (height_inches or 0))
         graph_width = clamp(_GRAPH_SHARE * width, _MIN_GRAPH_WIDTH_EM * em, max(graph_width, _MAX_GRAPH_WIDTH_EM * em))
-        graph_width = min(graph_width, width / 2)
+        graph_width = min(graph_width, width / 2, measure_least_width(view) * em + 2 * padding)
     else:
         is_stacked = timeline.width > _MAX_SIDE_WIDTH_EM
         graph_width = max(graph_width, _MIN_GRAPH_WIDTH_EM * em)

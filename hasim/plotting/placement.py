@@ -9,19 +9,19 @@ from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
 from hasim.i18n import translate
+from hasim.plotting._artists import draw_marks
 from hasim.plotting._axes import (
     check_axes,
+    clamp,
     create_figure,
     finish_axes,
     get_font_size,
     measure_text,
     show_message,
 )
-from hasim.plotting._marks import (
-    draw_marks,
-)
 from hasim.plotting._placement_layout import (
     FOOTER_HEIGHT,
+    MAX_NODE_SHARE,
     MAX_WIDTH,
     GraphLayout,
     PlacementGraph,
@@ -35,7 +35,8 @@ from hasim.views.placement import build_placement_graph
 from hasim.views.session_protocol import get_language
 
 # These lengths are multiples of the font size.
-_MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT = 0.5, 2.4, 160
+_MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT, _MIN_WIDTH = 0.5, 2.4, 160, 16.5
+_FEW_BOXES = 3
 
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
@@ -48,6 +49,15 @@ def measure_graph(view: ClusterView) -> tuple[float, float]:
     nodes_height = 4.2 * len(view.nodes) + FOOTER_HEIGHT
     height = max(14, resources_height, nodes_height)
     return min(MAX_WIDTH, width), min(height, _MAX_HEIGHT)
+
+
+def measure_least_width(view: ClusterView) -> float:
+    """Return the width, in multiples of the font size, that shows the names in full and leaves room for notes."""
+    node_width = max((measure_text(node.name, 1, bold=True) for node in view.nodes), default=0)
+    resource_width = max([3.3, *(measure_text(resource.id, 1) for resource in view.resources)])
+    # Many resources have many edges and labels between them, and many nodes have their notes in long lines.
+    crowding = clamp(len(view.resources) - _FEW_BOXES, 0, 4) * 1.4 + (2.5 if len(view.nodes) > _FEW_BOXES else 0)
+    return max(2 * node_width + resource_width + 6.7 + crowding, (node_width + 0.4) / MAX_NODE_SHARE, _MIN_WIDTH)
 
 
 def suggest_size(source: ViewSource) -> tuple[float, float]:

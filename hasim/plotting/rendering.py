@@ -22,6 +22,7 @@ from hasim.views.palette import LIGHT, Palette
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
+    from hasim.plotting._svg import InlineFigure
     from hasim.plotting.comparison import ComparisonLike
     from hasim.replay.replay import Replay
     from hasim.views.timeline_series import Moment
@@ -32,7 +33,7 @@ RENDER_LOCK: Final = RLock()
 CELL_WIDTH_PIXELS: Final = 520
 """The width of a cell's figure, which fits beside the Board on a laptop without being scaled down."""
 _MAX_PIXELS: Final = 4000
-_LAST_FIGURE: Final[dict[object, Figure]] = {}
+_LAST_FIGURE: Final[dict[object, InlineFigure]] = {}
 """The figure of `render_moments`, which is reused because creating Axes and ticks takes a third of the time."""
 
 
@@ -60,11 +61,10 @@ class RenderedPlot(NamedTuple):
 
 
 @contextmanager
-def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
-    """Yield a figure of `size` inches, with the page's style in effect instead of the user's ``rcParams``."""
+def _use_page_style(palette: Palette) -> Iterator[None]:
+    """Put the page's style into effect instead of the user's ``rcParams``."""
     with RENDER_LOCK:
         from matplotlib import style
-        from matplotlib.figure import Figure
 
         settings: dict[str, Any] = {
             "font.size": 9,
@@ -81,7 +81,16 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
             "axes.edgecolor": palette.border,
         }
         with style.context(["default", settings]):
-            yield Figure(figsize=size)
+            yield
+
+
+@contextmanager
+def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
+    """Yield a figure of `size` inches, with the page's style in effect."""
+    with _use_page_style(palette):
+        from matplotlib.figure import Figure
+
+        yield Figure(figsize=size)
 
 
 def encode_figure(
@@ -134,22 +143,22 @@ def render_moments(
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
     The keywords are passed to `plot_recent`.
     """
-    with open_figure(palette=palette) as blank:
+    with _use_page_style(palette):
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
-        from hasim.plotting._svg import render_svg
+        from hasim.plotting._svg import InlineFigure
         from hasim.plotting.overview import plot_recent
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches = _convert_to_inches(size)
         # Reuse the last figure, because creating Axes and ticks is slow.
         cache_key = (palette, lang, only)
-        figure = _LAST_FIGURE.pop(cache_key, blank)
+        figure = _LAST_FIGURE.pop(cache_key, None) or InlineFigure()
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only, page=page)
         figure.set_frameon(False)
-        svg = render_svg(figure)
+        svg = figure.render_svg()
         _LAST_FIGURE.clear()
         _LAST_FIGURE[cache_key] = figure
         alt_text = get_alt_text(figure)
@@ -170,16 +179,17 @@ def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], 
 
 def render_inline(plot: Callable[..., object], size_px: tuple[float, float], palette: Palette) -> str:
     """Call `plot` with an empty `figure` of `size_px` CSS pixels, and return an SVG element with alternative text."""
-    with open_figure(_convert_to_inches(size_px), palette) as figure:
+    with _use_page_style(palette):
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
-        from hasim.plotting._svg import render_svg
+        from hasim.plotting._svg import InlineFigure
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans"})
+        figure = InlineFigure(figsize=_convert_to_inches(size_px))
         plot(figure=figure)
         figure.set_frameon(False)
-        svg = _prepare_inline(render_svg(figure))
+        svg = _prepare_inline(figure.render_svg())
     return svg.replace("<svg", f'<svg role="img" aria-label="{escape(get_alt_text(figure))}"', 1)
 
 

@@ -74,6 +74,8 @@ DARK: Final = Palette(
     warning_surface="#453a14",
     series=("#56b4e9", "#cf9bff", "#5fd0dc", "#f08fcb", "#9aa2ff", "#c2ae9f", "#9fbad1", "#bbaedb"),
 )
+NODE_COLORS: Final = ("#56b4e9", "#e69f00", "#009e73", "#cc79a7", "#f0e442", "#0072b2")
+"""The colors of Okabe and Ito for readers with color blindness, without black and the red that an outage has."""
 
 
 def _format_properties(palette: Palette) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from itertools import pairwise
+from itertools import groupby, pairwise
 from math import inf
 from typing import Final, NamedTuple
 
@@ -121,6 +121,11 @@ class ServiceBlock(NamedTuple):
         return self.client.status is not _BLANK
 
     @property
+    def has_failed(self) -> bool:
+        """Whether any lane had a fail count."""
+        return any(lane.has_failed for lane in self.lanes)
+
+    @property
     def shows_several_members(self) -> bool:
         """Whether any lane belongs to a member other than `primitive`."""
         return any(lane.resource != self.primitive for lane in self.lanes)
@@ -128,7 +133,7 @@ class ServiceBlock(NamedTuple):
     @property
     def needs_fail_counts(self) -> bool:
         """Whether fail counts are worth showing: there are some, or there is a threshold and no node was lost."""
-        if any(lane.has_failed for lane in self.lanes):
+        if self.has_failed:
             return True
         has_lost_node = any(state in LOST_STATES for lane in self.lanes for state in lane.state.values)
         return any(lane.threshold.current for lane in self.lanes) and not has_lost_node
@@ -220,8 +225,7 @@ def list_affected_services(
         if timeline.resolve_end(outage.end) >= since and outage.start <= until:
             names.add(outage.resource)
     for step in _select_steps(timeline, since, until):
-        verb = get_verb_specs().get(step.verb.removeprefix("force-"))
-        if verb and verb.target == "resource":
+        if _acts_on_resource(step):
             names |= {find_service(timeline, name) for name in step.targets}.intersection(
                 timeline.configuration.services
             )
@@ -237,7 +241,7 @@ def build_board_blocks(timeline: Timeline, selected: str, since: float, until: f
     """Return the blocks of a page of the Board, on which a fence device has one only while it is selected."""
     services = set(list_affected_services(timeline, selected, since, until)) - timeline.fence_devices
     services |= _find_selected_devices(timeline, selected)
-    return build_blocks(timeline, sorted(services) or [""], selected=selected, since=since, until=until)
+    return build_blocks(timeline, sorted(services) or [""], selected=selected, since=since, until=until, folds=True)
 
 
 def list_board_steps(timeline: Timeline, selected: str) -> tuple[TimelineStep, ...]:
@@ -261,13 +265,16 @@ def build_blocks(
     selected: str = "",
     since: float = -inf,
     until: float = inf,
+    folds: bool = False,
 ) -> tuple[ServiceBlock, ...]:
     """Return the blocks of some resources in the order of the configuration, with those that have clients first.
 
-    `resources` defaults to `list_affected_services`. A single block has a lane for every node, and so has the only
-    service of a small cluster. Other blocks have lanes where they ran, failed, were banned or were acted on between
-    `since` and `until` seconds. For the member that the lanes of a group show, see `_rank_primitives`.
+    `resources` defaults to `list_affected_services`. A service that failed has a lane for every node, and so have a
+    single block and the only service of a small cluster. With `folds` or without `resources`, a service that only
+    followed one that failed has no lanes unless it is `selected`. Other blocks have lanes where they ran, were banned
+    or were acted on between `since` and `until` seconds. `_rank_primitives` chooses the member that a group shows.
     """
+    folds = folds or not resources
     resources = resources or list_affected_services(timeline, selected, since, until)
     members = _group_by_service(timeline, resources)
     failures = _find_failures(timeline, since, until)
@@ -277,7 +284,11 @@ def build_blocks(
     used = failures | {(row.resource, row.node) for row in rows if timeline.resolve_end(row.end) >= since}
     is_single = len(members) == 1
     steps = _select_steps(timeline, since, until)
-    unplaced = _find_unplaced_nodes(timeline, steps, members, used)
+    failed = {service for service in members if any(name in members[service] for name, _ in failures)}
+    followers = _find_followers(timeline, members, failed, since, until) if folds else set()
+    followers.discard(find_service(timeline, selected))
+    # The lanes of a failed service already show every node.
+    unplaced = set() if failed else _find_unplaced_nodes(timeline, steps, members, used)
 
     blocks = []
     # The first two lists only set the order.
@@ -288,9 +299,9 @@ def build_blocks(
         primitive, *others = ranked_members or [""]  # A cluster without resources still has a lane for each node.
         concerned = unplaced | _find_concerned_nodes(steps, {service, *members[service]})
         unplaced = set()  # The first block has taken them.
-        has_every_node = is_single or _is_only_service_of_small_cluster(timeline, service)
+        has_every_node = is_single or service in failed or _is_only_service_of_small_cluster(timeline, service)
         lanes = []
-        for node, state in states.items():
+        for node, state in () if service in followers else states.items():
             # The other members have a lane only where they failed.
             names = [name for name in others if (name, node) in failures]
             if has_every_node or node in concerned or (primitive, node) in used:
@@ -306,6 +317,39 @@ def build_blocks(
         block = ServiceBlock(service, all_members, primitive, client, downtime, duplicated, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
+
+
+def _find_followers(
+    timeline: Timeline, services: Collection[str], failed: set[str], since: float, until: float
+) -> set[str]:
+    """Return the services whose lanes would add nothing to those of the `failed` ones.
+
+    Nothing was done to such a service, and it stayed on its node or took the same route as one that failed.
+    """
+    if failed.isdisjoint(timeline.services):
+        return set()
+
+    def is_in_period(row: PlacementInterval | BanInterval) -> bool:
+        return timeline.resolve_end(row.end) >= since and row.start <= until
+
+    def trace_route(service: str) -> list[tuple[str, str]]:
+        members = timeline.list_members(service)
+        rows = (row for row in timeline.placement if row.resource in members and is_in_period(row))
+        return [stop for stop, _ in groupby((row.node, row.role) for row in rows)]
+
+    routes = [trace_route(service) for service in failed]
+    named = {row.resource for row in timeline.bans if is_in_period(row)}
+    for step in _select_steps(timeline, since, until):
+        named.update(step.targets if _acts_on_resource(step) else ())
+    untouched = (
+        set(services).intersection(timeline.services) - failed - {find_service(timeline, name) for name in named}
+    )
+    return {service for service in untouched if len(route := trace_route(service)) <= 1 or route in routes}
+
+
+def _acts_on_resource(step: TimelineStep) -> bool:
+    verb = get_verb_specs().get(step.verb.removeprefix("force-"))
+    return verb is not None and verb.target == "resource"
 
 
 def _is_only_service_of_small_cluster(timeline: Timeline, service: str) -> bool:

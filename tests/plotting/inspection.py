@@ -70,31 +70,38 @@ def read_columns(ax: Axes) -> list[list[str]]:
     return list(columns.values())
 
 
-def _find_unlabeled_shapes(ax: Axes, key: list[str], lang: str) -> Iterator[str]:
+def read_words(ax: Axes) -> list[str]:
+    """Return the names of the marks, whether they stand beside them or in the key."""
+    return [text.get_text() for text in ax.texts if text.get_gid() in ("key", "word", "state", "banned")]
+
+
+def _find_unlabeled_shapes(ax: Axes, words: list[str], lang: str) -> Iterator[str]:
     shapes = {str(patch.get_gid()).removeprefix("current-") for patch in ax.patches}
     for kind, styles in (("state", LANE_STATES), ("role", RESOURCE_STATES)):
         for value in {gid.partition("=")[2] for gid in shapes if gid.startswith(f"{kind}:")}:
             word = styles[value].format_word(lang)
             if value in ("duplicate", "overpromoted") and "outage:conflict" in shapes:
                 word = translate("plot.conflict", lang)  # A split brain has one entry.
-            if word not in " ".join(key):
+            if word not in " ".join(words):
                 yield f"the {kind} {value} has no label"
 
 
 def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
-    """Yield what the Board's timeline draws without a word in its key, and whether the key is too long."""
+    """Yield what the Board's timeline draws without a word beside it or in its key, and whether the key is too long."""
     key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
-    yield from _find_unlabeled_shapes(ax, key, lang)
+    words = read_words(ax)
+    yield from _find_unlabeled_shapes(ax, words, lang)
     has_threshold = any(str(line.get_gid()).startswith("threshold:") for line in ax.lines)
-    if has_threshold and translate("plot.threshold_line", lang) not in key:
+    if has_threshold and translate("plot.threshold_line", lang) not in words:
         yield "the threshold line has no label"
     has_count = any(str(patch.get_gid()).startswith("failcount:") for patch in ax.patches)
-    if has_count and {translate("plot.fail_count", lang), translate("plot.at_threshold", lang)}.isdisjoint(key):
-        yield "the fail counts have no label"
+    if has_count and not any(text.get_gid().startswith("count:") for text in ax.texts):
+        yield "the fail counts have no number"
     # The actions that share a column are listed in the key, which may take up to three more lines.
     shared = [text for text in ax.texts if text.get_gid() == "verb" and re.search("[,、] ?\\D", text.get_text())]
     columns = read_columns(ax)
-    for first_line, *_ in columns:
+    has_margin_words = any(text.get_gid() == "last-step" for text in ax.texts)
+    for first_line, *_ in columns[:-1] if has_margin_words else columns:
         is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.
         could_widen = first_line == OTHER_SYMBOL and len(columns) > 1 and not shared  # One column cannot widen.
         if could_widen or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):

@@ -11,7 +11,7 @@ from hasim.plotting._axes import wrap_text
 from hasim.replay.history.timeline_steps import list_boundaries
 from hasim.views.timeline_blocks import build_blocks
 from hasim.views.timeline_columns import merge_repeats
-from tests.plotting.inspection import find_defects
+from tests.plotting.inspection import find_defects, read_words
 from tests.plotting.test_columns import covers, read_ticks
 from tests.plotting.test_time_plots import plot_board, read_labels
 
@@ -116,7 +116,7 @@ def test_resources_share_a_column_until_they_have_started(count: int, is_complet
     assert find_defects(ax.figure) == []
 
 
-def test_full_key_keeps_the_fail_counts_and_the_threshold() -> None:
+def test_each_mark_is_named_in_place_or_in_the_key() -> None:
     cluster = Cluster(3, migration_threshold=2)
     cluster.add_resource("web")
     for _ in range(3):
@@ -124,8 +124,8 @@ def test_full_key_keeps_the_fail_counts_and_the_threshold() -> None:
     cluster.ban("web", "node3")
     cluster.standby("node3")
     cluster.power("node3", on=False)
-    key = read_labels(plot_board(cluster), "key")
-    assert {"fail count", "at threshold", "threshold", "banned", "standby", "powered off"} <= set(key)
+    words = read_words(plot_board(cluster))
+    assert {"at threshold", "threshold", "banned", "standby", "powered off"} <= set(words)
 
 
 @pytest.mark.parametrize(("text", "part"), [("down 1.5 s, then up", "1.5 s,"), ("停止は 1.5 秒です", "1.5 秒")])

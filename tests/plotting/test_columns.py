@@ -88,7 +88,7 @@ def test_each_column_has_the_words_and_the_result_of_its_action(seed: int) -> No
 
 @pytest.mark.exhaustive(sample=2)
 @pytest.mark.parametrize("seed", range(40))
-def test_wide_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None:
+def test_wide_board_names_or_marks_the_node_of_each_action(seed: int) -> None:
     cluster, outcomes = play_story(seed)
     plot_board(cluster)  # The narrow columns of a laptop have no symbols in the lanes, but must be legible.
     with open_figure() as figure:
@@ -103,7 +103,8 @@ def test_wide_board_shows_each_action_in_the_lane_of_its_node(seed: int) -> None
     for x, (outcome, step) in enumerate(zip(outcomes[first:], steps[first:], strict=True), 1):
         heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
         nearest = {lanes[min(lanes, key=lambda y: abs(y - height))] for height in heights if step.nodes}
-        assert nearest == set(cluster.nodes).intersection(outcome.words)
+        written = " ".join(read_columns(ax)[x - 1]).split()
+        assert nearest.union(written).intersection(cluster.nodes) == set(cluster.nodes).intersection(outcome.words)
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
@@ -168,7 +169,8 @@ def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
     cluster.wait(300)
     ax = cluster.plot.failcounts()
     assert read_ticks(ax) == ["crash loop web on a", "crash ×8 web on a", "wait 228.2 s"]
-    assert read_labels(ax, "count:a") == ["8"]
+    numbers = read_labels(ax, "count:a")
+    assert (numbers, numbers[-1]) == (sorted(numbers), "8")
     assert read_labels(ax, "duration") == [f"total {cluster.downtime()['seconds'].sum():.1f} s"]
 
 

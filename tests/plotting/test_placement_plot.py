@@ -189,9 +189,9 @@ def test_label_on_edge_touches_no_other_edge(size: tuple[float, float], lang: st
     paths = {each.get_gid(): each.get_paths()[0] for each in ax.collections}
     arrows = (each for each in ax.patches if "@" in each.get_gid())
     paths |= {each.get_gid(): Path(each.get_path().to_polygons(closed_only=False)[0]) for each in arrows}
-    words = {translate(f"placement.edge.{kind}", lang): kind for kind in ("ban", "apart")}
+    words = {translate(f"placement.edge.{kind}", lang): kind for kind in ("apart",)}
     labels = [text for text in ax.texts if text.get_text() in words and text.get_horizontalalignment() == "center"]
-    assert labels
+    assert labels or size[0] < 3  # In a small plot, the footer has the label of the arrow.
     for label in labels:
         box = label.get_window_extent().transformed(ax.transData.inverted())
         touched = [gid.partition(":")[0] for gid, path in paths.items() if path.intersects_bbox(box, filled=False)]

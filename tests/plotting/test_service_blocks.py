@@ -102,15 +102,13 @@ def test_random_story_is_shown_or_counted_as_omitted(seed: int) -> None:
             assert all(strips[name].endswith(totals[name]) for name in strips.keys() & totals.keys())
 
 
-def test_blocks_keep_their_order_and_have_only_their_own_symbols(cluster: Cluster) -> None:
+def test_blocks_keep_their_order_and_have_every_node(cluster: Cluster) -> None:
     for name in ("queue", "web", "web"):
         cluster.kill(name)
     ax = cluster.plot.failcounts()
     assert read_strips(ax) == {"web": "total 10.3 s", "queue": "total 5.1 s"}
     assert read_lanes(ax, "count") == {"web@a": "2", "queue@c": "1"}
-    heights = [text.get_position()[1] for text in ax.texts if text.get_gid().startswith("symbol:")]
-    assert len(heights) == 3
-    assert heights[0] == heights[1] < heights[2]
+    assert read_labels(ax, "name") == ["a", "b", "c"] * 2
     assert list(read_strips(cluster.plot.failcounts(resource=["queue", "db"]))) == ["db", "queue"]
 
 

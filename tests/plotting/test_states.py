@@ -13,7 +13,7 @@ from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.palette import DARK, LIGHT, Palette
 from hasim.views.states import NODE_STATES, RESOURCE_STATES, SERVICE_STATES
-from tests.plotting.inspection import find_defects, read_texts
+from tests.plotting.inspection import find_defects, read_texts, read_words
 from tests.support.plot_oracle import read_current
 
 pytestmark = pytest.mark.slow
@@ -73,7 +73,7 @@ def test_fenced_node_looks_alike_in_both_plots(palette: Palette) -> None:
     assert to_hex(box.get_edgecolor()) == to_hex(block.get_edgecolor()) == palette.error
     assert box.get_linestyle() == block.get_linestyle()
     assert read_labels(placement, "note:node1") == ["fenced"]
-    assert "fenced" in read_labels(timeline, "key")
+    assert "fenced" in read_words(timeline)
     healthy = [boxes[f"node:{name}=online"] for name in NODES[1:]]
     colors = {(to_hex(each.get_edgecolor()), to_hex(each.get_facecolor())) for each in healthy}
     assert colors == {(palette.ok, palette.background)}
@@ -85,7 +85,7 @@ def test_even_split_says_no_quorum_in_each_plot() -> None:
     placement, timeline = plot_board(session)
     assert read_labels(placement, "inquorate") == ["A, B: no quorum"]
     assert read_current(timeline, "state") == dict.fromkeys(NODES, "inquorate")
-    assert "no quorum" in read_labels(timeline, "key")
+    assert "no quorum" in read_words(timeline)
 
 
 def test_nodes_that_enter_standby_in_turn_keep_their_own_periods() -> None:

@@ -257,11 +257,13 @@ def test_total_keeps_an_outage_from_before_the_group_was_created() -> None:
     assert block.downtime.current == pytest.approx(session.downtime("site")["seconds"].sum())
 
 
-def test_key_has_no_fail_count_below_the_threshold_if_there_is_none() -> None:
+def test_key_has_only_what_is_not_named_in_place() -> None:
     cluster = Cluster(2, migration_threshold=1)
     cluster.add_resource("web")
     cluster.kill("web")
-    assert read_labels(cluster.plot.failcounts(), "key") == ["down", "running", "at threshold", "threshold"]
+    ax = cluster.plot.failcounts()
+    assert read_labels(ax, "key") == ["down"]
+    assert sorted(read_labels(ax, "word")) == ["at threshold", "running", "threshold"]
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)

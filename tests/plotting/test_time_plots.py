@@ -22,7 +22,7 @@ from hasim.simulator.stack.faults.injection import FAULTS
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
 from hasim.views.timeline_series import Moment
-from tests.plotting.inspection import find_defects, find_omissions, read_columns, read_texts
+from tests.plotting.inspection import find_defects, find_omissions, read_columns, read_texts, read_words
 from tests.support.input_strategies import start_session
 from tests.support.plot_oracle import assert_plots_match, read_current
 from tests.support.sample_sessions import KILL, get_sample_session
@@ -206,7 +206,7 @@ def test_fenced_node_is_labeled_after_it_has_rejoined() -> None:
     session.wait(120)
     ax = plot_board(session)
     assert "node2: online → fenced" in ax.get_label()
-    assert "fenced" in read_labels(ax, "key")
+    assert "fenced" in read_words(ax)
 
 
 @pytest.mark.slow

@@ -175,14 +175,17 @@ def test_bars_only_grow_while_a_step_plays(monkeypatch: pytest.MonkeyPatch) -> N
 def test_symbols_leave_the_bars_free() -> None:
     session = Session("tutorial")
     session.kill("httpd")
+    session.stop("httpd")
     ax = plot_board(session)
+    assert read_labels(ax, "symbol:1") == []  # Its label names the node.
     (disc,) = [patch.get_window_extent() for patch in ax.patches if patch.get_gid() == "shapes"]
     assert not any(patch.get_window_extent().overlaps(disc) for patch in ax.patches if "role:" in patch.get_gid())
+    session.start("httpd")
     for _ in range(6):
         session.cleanup("httpd")
         session.kill("httpd")
     ax = plot_board(session)
-    assert (read_labels(ax, "symbol:1"), read_labels(ax, "column:1")) == ([], ["✖"])
+    assert (read_labels(ax, "symbol:4"), read_labels(ax, "column:4")) == ([], ["✓"])
 
 
 def test_failures_that_prepared_an_exercise_keep_their_restarts_and_claim_no_phases() -> None:
