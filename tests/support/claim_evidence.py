@@ -353,9 +353,7 @@ class Evidence:
             {node for view in statuses.values() for node in view.resources.get(name, ())} for name in claim.resources
         ]
         unclean = {name for view in statuses.values() for name, state in view.nodes.items() if state == "unclean"}
-        if key in (*STARTS, "result.returned", "result.single", "result.single.spread") or key.startswith(
-            "result.running"
-        ):
+        if key in STARTS or key.startswith(("result.returned", "result.single", "result.one_of_two", "result.running")):
             # A clone may also run on nodes that the claim does not name.
             is_exact = key == "started" or key.startswith("result.running") or all(len(place) == 1 for place in places)
             if not (is_exact and nodes <= set().union(*places) and all(place & nodes for place in places)):
@@ -438,6 +436,10 @@ class Evidence:
                 return False
             stops = self.select("operation", node=node, resource=name, operation="stop", until=away[-1])
             return bool(stops) or self._has_rebooted(node) or node not in find_running(self.before).get(name, ())
+        if key == "result.one_of_two":
+            (start,) = self.list_starts(name)
+            stops = self.select("operation", resource=name, operation="stop", until=start.time)
+            return start.node == node and len({record.node for record in stops}) == 2
         if key == "started" and not self.list_starts(name):  # It was started by hand.
             return any(node not in find_running(world).get(name, ()) for world in self.worlds)
         return key not in STARTS or self._has_started(key, name, node, self.after.time)

@@ -23,7 +23,7 @@ ClaimKey: TypeAlias = EffectKind | Literal[
     "result.running", "result.running.spread", "result.single", "result.single.spread", "result.returned",
     "result.inactive", "result.inactive.still", "result.stopped", "result.undetected", "result.apart",
     "result.blocked", "result.awaiting_fencing", "result.unrecovered", "result.split_brain", "result.multiple_active",
-    "result.quorum", "result.unclean", "result.unchanged", "result.redundant",
+    "result.one_of_two", "result.quorum", "result.unclean", "result.unchanged", "result.redundant",
     # The website's client
     "availability.ok", "availability.timeout", "availability.connection refused", "availability.error page",
     "availability.double address", "impact.down", "impact.downtime", "impact.workers", "impact.restored",

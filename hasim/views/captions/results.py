@@ -32,7 +32,7 @@ PROBLEM_KEYS: Final[tuple[ClaimKey, ...]] = (
     "result.undetected",
 )
 """The results that need attention, which take precedence over moves."""
-RUNNING_KEYS: Final[tuple[ClaimKey, ...]] = (*START_KEYS, "result.returned", "result.single")
+RUNNING_KEYS: Final[tuple[ClaimKey, ...]] = (*START_KEYS, "result.returned", "result.single", "result.one_of_two")
 SPREAD_KEYS: Final[tuple[ClaimKey, ...]] = ("result.single", "result.running")
 """The results with a separate message for resources that are on different nodes."""
 DOWN_KEYS: Final[tuple[ClaimFamily, ...]] = ("fault.power-off", "fault.broken", "fault.crash", "fenced", "reset")
@@ -348,7 +348,16 @@ def _name_change(narrative: Narrative, old: ResourceStatus, new: ResourceStatus,
     if not arrivals:
         return "" if new.nodes == old.nodes else "started"
     first_arrival = arrivals[-1]
-    return "started" if old.key == "result.inactive" else first_arrival.key
+    if old.key != "result.inactive":
+        return first_arrival.key
+    return "result.one_of_two" if _has_replaced_two_copies(narrative, starts) else "started"
+
+
+def _has_replaced_two_copies(narrative: Narrative, starts: Sequence[Claim]) -> bool:
+    """Return whether the only start of a resource came after the cluster had stopped it on two nodes."""
+    start, *later = starts
+    stops = [claim for claim in narrative.claims if claim.key == "stops" and claim.resources == start.resources]
+    return not later and len({claim.nodes for claim in stops if claim.time < start.time}) == 2
 
 
 def _was_duplicated(narrative: Narrative, starts: Sequence[Claim], home: tuple[str, ...]) -> bool:

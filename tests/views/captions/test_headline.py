@@ -118,3 +118,15 @@ def test_deleted_group_member_is_named() -> None:
     session = Session("tutorial")
     animate(session, *run_and_settle("crm resource stop httpd"))
     assert animate(session, *run_and_settle("crm configure delete httpd")).summary.startswith("httpd was deleted")
+
+
+def test_new_resource_that_ran_on_both_nodes_says_that_both_copies_were_stopped() -> None:
+    session = Session("two-servers")
+    session.run("node1", "crm -w configure property stonith-enabled=false")
+    for node in session.nodes:
+        session.run(node, "systemctl start httpd")
+    before, count = session.world, len(session.history)
+    session.run("node1", "crm configure primitive httpd apache op monitor interval=10s")
+    session.settle()
+    headline = build_headline(before, session.history[count:], "en")
+    assert headline == "httpd was created. Both copies of httpd were stopped, and one started on node1."
