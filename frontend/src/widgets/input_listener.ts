@@ -12,6 +12,9 @@ const CLICKABLE = `${SELECTABLE}, [data-hasim-default-selection]`;
 const LINK = "[data-hasim-link], [data-hasim-item]"; // opens a panel, or runs a menu item of the selection around it
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
+const ONE_LINE_FIELD = "select, .hasim-what-if-command input";
+// After a click, these buttons may do something else, or give their place to another: Move may offer to force the move.
+const CHANGING_BUTTON = ".hasim-action-move, .hasim-lecture-next, .hasim-lecture-reveal, .hasim-lecture-resume";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const MENU_BUTTONS: Record<string, string> = { [OVERFLOW]: ".hasim-action-more", cleanup: ".hasim-action-cleanup" };
 const TERMINAL_KEY = "m";
@@ -234,8 +237,8 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
       consume(event);
       return send({ selection: selectable.dataset.hasimSelection });
     }
-    // A presentation remote must keep working after a choice from a list.
-    const isRemoteKey = model.get("large") && event.key.startsWith("Page") && target.matches("select");
+    // A presentation remote must keep working after a choice from a list, or after a command for What if?.
+    const isRemoteKey = model.get("large") && event.key.startsWith("Page") && target.matches(ONE_LINE_FIELD);
     if (target.closest(TEXT_INPUT) && !isRemoteKey) return;
     if (isMeantForTerminal(event.key)) {
       event.stopImmediatePropagation();
@@ -253,9 +256,9 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     send({ key: event.key });
   }
 
-  /** Drop the second click of a double click on Move, by which time the button may offer to force the move. */
-  function ignoreRepeatedMove(event: MouseEvent) {
-    if (event.detail > 1 && getTarget(event)?.closest(".hasim-action-move")) consume(event);
+  /** Drop the second click of a double click, which would otherwise force a move or reveal an answer. */
+  function ignoreRepeatedClick(event: MouseEvent) {
+    if (event.detail > 1 && getTarget(event)?.closest(CHANGING_BUTTON)) consume(event);
   }
 
   function onClick(event: Event) {
@@ -329,7 +332,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
   window.addEventListener("keydown", onKey, capture);
   window.addEventListener("keyup", onKeyUp, capture);
   window.addEventListener("scroll", onScroll, capture);
-  window.addEventListener("click", ignoreRepeatedMove, capture);
+  window.addEventListener("click", ignoreRepeatedClick, capture);
   document.addEventListener("click", onClick, { signal });
   window.addEventListener("contextmenu", onContextMenu, capture);
   document.addEventListener("mousedown", onMouseDown, capture);

@@ -1038,8 +1038,11 @@
   grid-template-areas: "setting scale adopt" "resource scale command" "summary summary summary" "plot plot plot" "result result result";
   grid-template-rows: auto auto auto minmax(160px, 1fr) auto;
   & > .hasim-what-if-command { contain: inline-size; min-width: 11em; }
-  /* A projector has no row to spare, so the field widens only while it is used. */
-  & > .hasim-what-if-command:focus-within { grid-column: 1 / -1; z-index: 1; }
+  /* A projector has no row to spare, so the field gets its own only while it is used. */
+  &:has(> .hasim-what-if-command:focus-within) {
+    grid-template-areas: "setting scale adopt" "resource scale ." "summary summary summary" "command command command" "plot plot plot" "result result result";
+    grid-template-rows: auto auto auto auto minmax(120px, 1fr) auto;
+  }
 }
 /* A wide and low Board has the timelines beside the controls. */
 @container hasim-what-if (width >= 760px) and (height < 440px) {
