@@ -558,7 +558,7 @@ class BlockChart(LaneChart):
         return [self.full_scale.locate(x) for x in starts if self.full_scale.overlaps(x, x)]
 
     def list_column_marks(self) -> list[Mark]:
-        """Return the lines between the columns, which lie behind all bars, and their labels if the Axes has no ticks."""
+        """Return the lines between the columns, behind all bars, and their labels if the Axes has no ticks."""
         top = self.rows[0].top
         gaps = tuple(Rect(x, (top + self.bottom) / 2, 0.1, self.bottom - top) for x in self._grid)
         marks: list[Mark] = [Shapes(gaps, self.background, zorder=1.1, gid="gaps")] if gaps else []

@@ -78,8 +78,7 @@ def read_strips(svg: Element, index: int, timeline: Timeline) -> dict[str, str]:
         if kind == "select":
             names.append((float(each.find(".//{*}text").get("y")), value))
         elif kind == "current-client":
-            _, _, y, *_ = each.find(".//{*}path").get("d").split()
-            statuses.append((float(y), value))
+            statuses.append((float(each.find(".//{*}rect").get("y")), value))
     # A single service is named in the title. Of several blocks, those without a strip come last.
     resources = [name for _, name in sorted(names)] or [read_title(svg, index).partition(": ")[2]]
     pairs = zip(resources, sorted(statuses), strict=False)
@@ -240,6 +239,7 @@ def test_title_names_the_service_of_the_page_that_is_shown(lang: str) -> None:
     board.session.settle()  # Otherwise the next command shares this column, and all columns fit on one page.
     board.session.run("node1", "crm resource utilization db set memory 6144")
     board.session.run("node1", "crm configure property placement-strategy=utilization")
+    board.session.run("node1", "crm resource meta db set priority 5")
     board.controller.refresh()
     svg = fromstring(request_plot(board)["svg"])
     subjects = []

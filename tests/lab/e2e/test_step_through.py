@@ -95,7 +95,7 @@ LONG_STORY = """from hasim import Cluster
 from hasim.lab import Board
 cluster = Cluster(["a", "b"])
 cluster.add_resource("web")
-for _ in range(10):
+for _ in range(15):
     cluster.kill("web")
     cluster.cleanup("web")
 Board(cluster)"""

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim.replay.log.verbs import format_verb
+from hasim.replay.log.verbs import format_verb, get_verb_specs
 from scripts import browser
 from tests.lab.lab_page import LAPTOP, LabPage
 
@@ -70,14 +70,14 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
         assert page.locator(".hasim-unmove:visible").count() == len(constraints)
         assert [part.bounding_box() for part in still] == boxes
 
-    # The timeline has all actions, below their columns. Only wide columns repeat the symbols in the block.
+    # The timeline has all actions, below their columns.
     page.wait_for_selector(".hasim-plot[aria-busy=false]")
     labels = page.locator(".hasim-plot [data-gid^='column:']:visible")
     assert len(set(labels.evaluate_all("(all) => all.map((each) => each.dataset.gid)"))) == len(STEPS)
-    symbols = page.locator(".hasim-plot [data-gid^='symbol:']:visible")
-    text = "".join(symbols.all_text_contents() or labels.all_text_contents())
-    words = text.replace(format_verb("move", lang), "→").split()  # A short verb fits under its column.
-    assert sorted(word for word in words if not word.isalnum()) == sorted("✖✖✖✖✖✖✓✓→⇒✖✖✖↩")
+    text = "".join("".join(labels.all_text_contents()).split())
+    for verb in ("kill", "cleanup", "force-move", "unmove", "move"):  # A verb that fits takes the place of its symbol.
+        text = text.replace(format_verb(verb, lang).replace(" ", ""), get_verb_specs()[verb].symbol)
+    assert [each for each in text if each in "✖✓→⇒↩"] == list("✖✖✖✖✖✖✓✓→⇒✖✖✖↩")
     plot = page.locator(".hasim-plots-pane").bounding_box()
     assert all(
         box["y"] + box["height"] <= plot["y"] + plot["height"] + 1

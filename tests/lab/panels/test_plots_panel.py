@@ -70,13 +70,13 @@ def test_timeline_adds_selected_member_to_failed_one(board: Board) -> None:
 
 @pytest.mark.slow
 def test_page_follows_the_diagram_unless_one_is_chosen(board: Board) -> None:
-    for _ in range(10):
+    for _ in range(11):
         board.kill("httpd")
         board.cleanup("httpd")
     (latest,) = request_plot(board)["pages"]
     (earlier,) = request_plot(board, page=1)["pages"]
     assert earlier["moments"] == latest["moments"]
-    assert len(earlier["columns"]) + len(latest["columns"]) == 20
+    assert len(earlier["columns"]) + len(latest["columns"]) == 22
     assert [column["last_ms"] is None for column in (earlier["columns"][-1], latest["columns"][-1])] == [False, True]
 
     board.view.animator.seek(board.session, time=earlier["columns"][0]["last_ms"])

@@ -125,8 +125,10 @@ def test_new_resource_that_ran_on_both_nodes_says_that_both_copies_were_stopped(
     session.run("node1", "crm -w configure property stonith-enabled=false")
     for node in session.nodes:
         session.run(node, "systemctl start httpd")
+    session.settle()
     before, count = session.world, len(session.history)
     session.run("node1", "crm configure primitive httpd apache op monitor interval=10s")
     session.settle()
     headline = build_headline(before, session.history[count:], "en")
-    assert headline == "httpd was created. Both copies of httpd were stopped, and one started on node1."
+    (node,) = session.running()["httpd"]
+    assert headline == f"httpd was created. Both copies of httpd were stopped, and one started on {node}."
