@@ -239,9 +239,8 @@ def test_title_names_the_service_of_the_page_that_is_shown(lang: str) -> None:
     board.session.settle()  # Otherwise the next command shares this column, and all columns fit on one page.
     board.session.run("node1", "crm resource utilization db set memory 6144")
     board.session.run("node1", "crm configure property placement-strategy=utilization")
-    board.session.run("node1", "crm resource meta db set priority 5")
     board.controller.refresh()
-    svg = fromstring(request_plot(board)["svg"])
+    svg = fromstring(request_plot(board, width=560)["svg"])
     subjects = []
     for index in range(len(board.view.animator.moments)):
         _, _, subject = read_title(svg, index).partition(": ")
