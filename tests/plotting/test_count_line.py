@@ -11,6 +11,7 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.colors import to_hex
 from matplotlib.transforms import Bbox
 
+from docs.generators.timeline import NOTES, draw_timeline
 from hasim import Cluster, Session
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
@@ -149,3 +150,9 @@ def test_board_image_has_the_texts_of_the_matplotlib_figure_in_the_same_places()
     for (element,), text in zip(groups, ax.texts, strict=True):
         x, y = text.get_transform().transform(text.get_position())
         assert [float(element.attrib[name]) for name in "xy"] == pytest.approx([x, figure.bbox.height - y], abs=0.01)
+
+
+@pytest.mark.slow
+def test_each_note_of_the_annotated_timeline_finds_its_mark() -> None:
+    (ax,) = draw_timeline().axes
+    assert {text for text, *_ in NOTES} <= {text.get_text() for text in ax.texts}
