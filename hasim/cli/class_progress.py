@@ -14,7 +14,8 @@ from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     ExitStatus,
 )
-from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
+from hasim.cli.own_exercises import add_exercises_option, check_options
+from hasim.course.grading.assignment import CPU_SECONDS, GradingOptions
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
 from hasim.course.grading.autosaves import SESSION_SUFFIX
 from hasim.course.grading.class_progress import (
@@ -24,12 +25,12 @@ from hasim.course.grading.class_progress import (
     summarize_progress,
 )
 from hasim.course.grading.exercise_file import list_lessons_beside
-from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, SessionGrader
+from hasim.course.grading.runner import SessionGrader
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession
+from hasim.course.grading.workers import TIMEOUT_FACTOR
 from hasim.course.lessons.compiled import Lesson, load_builtin
 from hasim.course.lessons.progress import count_started
-from hasim.course.lessons.registry import PRACTICE_EXAM
 
 WATCH_INTERVAL_SECONDS = 15
 """Seconds between updates with ``--watch``."""
@@ -49,7 +50,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--watch", action="store_true", help=f"update every {WATCH_INTERVAL_SECONDS} seconds until you press Ctrl+C"
     )
     parser.add_argument(
-        "--exam", metavar="NUMBER", type=int, default=PRACTICE_EXAM, help="the exam number (default: %(default)s)"
+        "--exam", metavar="NUMBER", type=int, help="report work under any other exam number (default: accept any)"
     )
     parser.add_argument(
         "--seconds",
@@ -63,12 +64,13 @@ def add_arguments(parser: CommandParser) -> None:
 
 def run(args: Namespace) -> ExitStatus:
     """Print the progress table once, or repeatedly with ``--watch``."""
-    list_own_exercises(args.exercises)
+    options = GradingOptions(args.exam, args.lang, args.seconds, tuple(args.exercises))
+    check_options(options)
     own = list_lessons_beside(args.exercises)
-    grader = SessionGrader(GradingOptions(args.exam, args.lang, args.seconds, args.exercises))
+    grader = SessionGrader(options)
     with suppress(KeyboardInterrupt):
         while True:
-            submissions = find_submissions([args.folder], args.lang, exclude=args.exercises)
+            submissions = find_submissions([args.folder], args.lang, exclude=args.exercises).submissions
             rows = [
                 _summarize_submission(submission, grades, own)
                 for submission, grades in zip(submissions, grader.grade_all(submissions), strict=True)

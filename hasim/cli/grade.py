@@ -4,43 +4,54 @@ from __future__ import annotations
 
 import os
 import sys
-from argparse import Namespace
+from argparse import ArgumentTypeError, Namespace
+from collections.abc import Collection
+from contextlib import suppress
 from pathlib import Path
 
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
     CommandError,
     ExitStatus,
+    escape_control_characters,
     print_error,
+    report_read_errors,
     report_write_errors,
     show_progress,
     use_utf8_output,
 )
 from hasim.cli.output_files import check_output
-from hasim.cli.own_exercises import add_exercises_option, list_own_exercises
+from hasim.cli.own_exercises import add_exercises_option, check_options
+from hasim.course.grading.assignment import CPU_SECONDS, NO_LESSONS, GradingOptions, parse_lessons
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
-from hasim.course.grading.feedback_pages import name_pages, render_feedback, translate_grades
+from hasim.course.grading.feedback_pages import format_page_mark, name_pages, render_feedback, translate_grades
 from hasim.course.grading.gradebook import (
     BOM,
     LearnerGrades,
+    compute_total,
     format_gradebook,
-    list_file_notices,
+    is_in_total,
+    list_counted_grades,
+    list_notices,
     list_warnings,
+    sum_points,
     summarize_learning_gain,
 )
-from hasim.course.grading.report import ClassReport, list_exam_tasks
-from hasim.course.grading.roster import apply_roster, parse_roster
-from hasim.course.grading.runner import CPU_SECONDS, TIMEOUT_FACTOR, GradingOptions, grade_class
-from hasim.course.grading.submissions import find_submissions, flag_missing_submissions, list_omitted_submissions
-from hasim.course.grading.submitted_files import LearnerSubmission
+from hasim.course.grading.report import ClassReport
+from hasim.course.grading.roster import Roster, read_roster
+from hasim.course.grading.runner import grade_class
+from hasim.course.grading.submissions import ClassSubmissions, find_submissions
+from hasim.course.grading.submitted_files import get_file_kind
+from hasim.course.grading.upload import format_upload, is_uploadable
+from hasim.course.grading.workers import TIMEOUT_FACTOR
 from hasim.course.lessons.registry import PRACTICE_EXAM
-from hasim.host_files import read_text, write_text
+from hasim.host_files import read_allowed_mode, read_bytes, write_text
 from hasim.i18n import translate
 
 EXAMPLES = (
-    "hasim grade submissions -o grades.csv",
-    "hasim grade submissions.zip --roster roster.csv",
+    "hasim grade submissions.zip --roster roster.csv --lessons 1-4,7 -o grades.csv",
+    "hasim grade submissions.zip late --roster roster.xlsx --lessons 1-4,7",
     "hasim grade submissions --exam 7",
     "hasim grade submissions --exercises week3.md",
 )
@@ -48,10 +59,17 @@ EXAMPLES = (
 
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
+    parser.add_argument("paths", metavar="PATH", nargs="+", help="a folder, zip archive, or file with learners' work")
     parser.add_argument(
-        "paths", metavar="PATH", nargs="+", help="a folder or zip archive with one file or subfolder per learner"
+        "--roster", metavar="FILE", help="the learners: a list, a CSV or .xlsx file, or an export of Moodle or Canvas"
     )
-    parser.add_argument("--roster", metavar="FILE", help="a list or CSV file of the learners, each of whom gets a row")
+    parser.add_argument("--encoding", metavar="NAME", default="", help="the roster's encoding, such as cp932")
+    parser.add_argument(
+        "--lessons",
+        metavar="NUMBERS",
+        type=_parse_lessons,
+        help=f"the assigned lessons, such as 1-4,7, or {NO_LESSONS} for only your own; other work is left out",
+    )
     parser.add_argument("--exam", metavar="NUMBER", type=int, help="grade the exam with this number, not the exercises")
     parser.add_argument(
         "--seconds",
@@ -68,32 +86,45 @@ def add_arguments(parser: CommandParser) -> None:
         "--feedback", metavar="FOLDER", help="one HTML page per learner (default: NAME-feedback for NAME.csv)"
     )
     parser.add_language_option()
-    parser.epilog = f"exit status: 0 all work graded, 2 some grades left blank\n\n{parser.epilog}"
+    statuses = "exit status: 0 all work graded, 2 a file has no owner or some work could not be graded"
+    parser.epilog = f"{statuses}\n\n{parser.epilog}"
+
+
+def _parse_lessons(text: str) -> tuple[int, ...]:
+    try:
+        return parse_lessons(text)
+    except ValueError as error:
+        raise ArgumentTypeError(str(error)) from None
 
 
 def run(args: Namespace) -> ExitStatus:
-    """Write the gradebook, the class report, and the feedback. If the gradebook cannot be written, print it instead."""
-    options = GradingOptions(args.exam or PRACTICE_EXAM, args.lang, args.seconds, args.exercises)
-    own = list_own_exercises(args.exercises)
+    """Write the gradebook and the files beside it. If the gradebook cannot be written, print it instead."""
+    exam = PRACTICE_EXAM if args.exam == 0 else args.exam
+    options = GradingOptions(exam, args.lang, args.seconds, tuple(args.exercises), args.lessons)
+    check_options(options)
+    roster = _load_roster(args)
     report_path = args.report or _derive_path(args.output, ".html")
     feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
-    submissions, skipped = _collect_submissions(args, feedback_folder)
-    sources = _list_sources(args, submissions)
-    _check_outputs(args.output, report_path, sources)
-    own_files = {os.path.abspath(path) for path in (*sources, args.output, report_path) if path}
-    skipped = [path for path in skipped if str(path) not in own_files]
-    flag_missing_submissions(submissions, skipped + list_omitted_submissions(args.paths), args.lang)
-    exam_tasks = list_exam_tasks(args.exam, own)
+    upload_path = _derive_path(args.output, "-upload.csv") if roster and is_uploadable(roster) else ""
+    found = _collect_submissions(args, roster, [args.output, report_path, feedback_folder, upload_path])
+    sources = list({str(path) for submission in found.submissions for path in submission.files})
+    sources += _list_own_inputs(args)
+    _check_outputs([args.output, report_path, upload_path], sources)
     with show_progress("Grading") as progress:
-        learners = grade_class(submissions, options, exam_tasks, progress)
-    report = ClassReport(learners, options, exam_tasks)
-    for message in list_file_notices(learners, skipped, args.lang):
-        print_error(message)
-    status = _report_problems(args, learners)
+        learners = grade_class(found.submissions, options, progress)
+    report = ClassReport(learners, options)
+    status = _report_problems(found, learners, args.lang)
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
     if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
         return ExitStatus.CANNOT_WRITE
+    if roster and upload_path:
+        if obstacle := _find_upload_obstacle(found, options, report.max_points):
+            with report_write_errors(upload_path):
+                Path(upload_path).unlink(missing_ok=True)  # That of an earlier run disagrees with the gradebook.
+            print_error(translate(obstacle, args.lang, path=upload_path))
+        else:
+            _write_upload(roster, learners, options, report.max_points, upload_path, sources)
     if report_path:
         with report_write_errors(report_path):
             write_text(report_path, report.to_html(), sources=sources)
@@ -102,7 +133,7 @@ def run(args: Namespace) -> ExitStatus:
         print(translate("class_report.offer", args.lang), file=sys.stderr)
     if feedback_folder:
         with show_progress("Writing feedback") as progress:
-            translated = translate_grades(submissions, learners, options, exam_tasks, progress)
+            translated = translate_grades(found.submissions, learners, options, progress)
         _write_feedback(translated, report.max_points, feedback_folder, sources)
         print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
     return status
@@ -114,68 +145,107 @@ def _derive_path(output: str | None, ending: str) -> str:
     return stem + ending if suffix.lower() == ".csv" else ""
 
 
-def _collect_submissions(args: Namespace, feedback_folder: str) -> tuple[list[LearnerSubmission], list[Path]]:
-    """Return the submissions, matched to the roster if there is one, and the files that belong to no learner."""
-    try:
-        roster = parse_roster(read_text(args.roster)) if args.roster else []
-    except ValueError as error:
-        raise CommandError(f"{args.roster}: {error}", ExitStatus.INVALID_DATA) from error
-    skipped: list[Path] = []
-    submissions = [
-        submission
-        for submission in find_submissions(args.paths, args.lang, exclude=args.exercises, on_skip=skipped.append)
-        if submission.files or submission.learner != Path(feedback_folder).name  # It may be in the class folder.
-    ]
-    if not submissions:
+def _load_roster(args: Namespace) -> Roster | None:
+    """Read the roster if there is one, and print what was read."""
+    if not args.roster:
+        if args.encoding:
+            raise CommandError("--encoding applies only to --roster", ExitStatus.USAGE)
+        return None
+    with report_read_errors(args.roster, ValueError):
+        roster = read_roster(args.roster, args.encoding)
+    print(escape_control_characters(f"{args.roster}: {roster.describe(args.lang)}"), file=sys.stderr)
+    return roster
+
+
+def _list_own_inputs(args: Namespace) -> list[str]:
+    """Return the paths of the instructor's input files."""
+    compiled_files = [str(find_compiled_file(path)) for path in args.exercises]
+    return [*args.exercises, *compiled_files, *filter(None, [args.roster])]
+
+
+def _collect_submissions(args: Namespace, roster: Roster | None, outputs: list[str]) -> ClassSubmissions:
+    """Read the work of the class. The instructor's inputs and outputs may be in the class folder."""
+    # A file that could hold work stays an input, which no output may overwrite.
+    exclude = _list_own_inputs(args) + [path for path in outputs if path and not get_file_kind(Path(path).name)]
+    found = find_submissions(args.paths, args.lang, roster=roster.entries if roster else (), exclude=exclude)
+    if not found.submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
-    if roster:
-        submissions = apply_roster(submissions, roster)
-    return submissions, skipped
+    return found
 
 
-def _list_sources(args: Namespace, submissions: list[LearnerSubmission]) -> list[str]:
-    """Return the paths of the input files, which no output may overwrite."""
-    sources = list({str(path) for submission in submissions for path in submission.files})
-    if args.exercises:
-        sources += [args.exercises, str(find_compiled_file(args.exercises))]
-    if args.roster:
-        sources.append(args.roster)
-    return sources
-
-
-def _check_outputs(output: str | None, report_path: str, sources: list[str]) -> None:
+def _check_outputs(outputs: list[str], sources: list[str]) -> None:
     """Reject unusable output paths before the grading starts."""
-    if output and report_path and os.path.realpath(output) == os.path.realpath(report_path):
+    paths = list(filter(None, outputs))
+    if len(set(map(os.path.realpath, paths))) < len(paths):
         raise CommandError("--report and --output must be different files", ExitStatus.USAGE)
-    for path in (output, report_path):
-        if path:
-            check_output(path, sources)
+    for path in paths:
+        check_output(path, sources)
 
 
-def _report_problems(args: Namespace, learners: list[LearnerGrades]) -> ExitStatus:
-    """Print the errors in the exercises and the gradebook's warnings, and return the resulting exit status."""
+def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lang: str) -> ExitStatus:
+    """Print what was not counted, the errors in the exercises, and the warnings. Return the resulting exit status."""
     errors = {
         grade.remark for learner in learners for grade in learner.grades if grade.status is GradeStatus.EXERCISE_ERROR
     }
-    for message in sorted(errors):
-        print_error(f"{args.exercises}: {message}")
-    warnings = list_warnings(learners, args.lang)
-    for message in warnings:
+    warnings = list_warnings(learners, lang)
+    for message in (*found.list_notices(lang), *list_notices(learners, lang), *sorted(errors), *warnings):
         print_error(message)
     if errors:
         return ExitStatus.INVALID_DATA
-    return ExitStatus.INCONCLUSIVE if warnings else ExitStatus.OK
+    return ExitStatus.INCONCLUSIVE if warnings or found.unowned else ExitStatus.OK
+
+
+def _find_upload_obstacle(found: ClassSubmissions, options: GradingOptions, max_points: dict[str, int]) -> str:
+    """Return the key of the message that says why the totals are not fit for an upload, or ""."""
+    if found.unowned:
+        return "upload.no-owner"
+    assigned = options.list_tasks() or options.list_own_tasks()
+    is_named = all(task in assigned for task in max_points if is_in_total(task))
+    return "" if is_named and sum_points(max_points) else "upload.no-assignment"
+
+
+def _write_upload(
+    roster: Roster,
+    learners: list[LearnerGrades],
+    options: GradingOptions,
+    max_points: dict[str, int],
+    path: str,
+    sources: list[str],
+) -> None:
+    totals = [compute_total(learner, list_counted_grades(learner, max_points)) for learner in learners]
+    text = format_upload(roster, totals, sum_points(max_points), options.format_title())
+    with report_write_errors(path):
+        write_text(path, text, sources=sources)
+    count = sum(total is not None for total in totals)
+    print(translate("upload.written", options.lang, path=path, count=count), file=sys.stderr)
 
 
 def _write_feedback(
     learners: list[tuple[LearnerGrades, str]], max_points: dict[str, int], folder: str, sources: list[str]
 ) -> None:
+    names = list(name_pages(learner.name for learner, _ in learners))
     with report_write_errors(folder):
         os.makedirs(folder, exist_ok=True)
-    for name, (learner, lang) in zip(name_pages(learner.name for learner, _ in learners), learners, strict=True):
+        _remove_old_pages(Path(folder), set(names))
+    # Comparing every page with every source would take quadratic time.
+    allowed_mode = read_allowed_mode(sources)
+    real_sources = set(map(os.path.realpath, sources))
+    for name, (learner, lang) in zip(names, learners, strict=True):
         with report_write_errors(path := os.path.join(folder, name)):
-            write_text(path, render_feedback(learner, max_points, lang), sources=sources)
+            page = f"{render_feedback(learner, max_points, lang)}\n{format_page_mark(name)}"
+            write_text(path, page, sources=real_sources & {os.path.realpath(path)}, allowed_mode=allowed_mode)
+
+
+def _remove_old_pages(folder: Path, kept: Collection[str]) -> None:
+    """Remove the other pages that an earlier run wrote. A page that the instructor has renamed stays."""
+    for path in folder.glob("*.html"):
+        content = b""
+        if path.name not in kept:
+            with suppress(OSError):
+                content = read_bytes(str(path), regular_only=True)
+        if content.endswith(format_page_mark(path.name).encode(errors="replace")):
+            path.unlink()
 
 
 def _write_gradebook(text: str, path: str | None, sources: list[str]) -> bool:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from hasim.cli.arguments import CommandParser
-from hasim.cli.console import report_read_errors
-from hasim.course.activities.revisions import list_graded_ids
+from hasim.cli.console import CommandError, ExitStatus, report_read_errors
 from hasim.course.errors import ExerciseError
+from hasim.course.grading.assignment import GradingOptions
 from hasim.course.grading.exercise_file import load_exercise_file
 
 
@@ -14,12 +14,18 @@ def add_exercises_option(parser: CommandParser) -> None:
     parser.add_argument(
         "--exercises",
         metavar="FILE",
-        default="",
-        help="your own built lesson (.md or .lesson.json); never use a learner's copy",
+        action="append",
+        default=[],
+        help="your own built lesson (.md or .lesson.json), never a learner's copy; can be repeated",
     )
 
 
-def list_own_exercises(path: str) -> list[str]:
-    """Return the graded ids of a lesson, or [] if `path` is empty. Raise CommandError if it cannot be read."""
-    with report_read_errors(path, ExerciseError):
-        return list_graded_ids(load_exercise_file(path)) if path else []
+def check_options(options: GradingOptions) -> None:
+    """Raise CommandError if one of the instructor's lessons cannot be read, or if the assignment is invalid."""
+    for path in options.exercise_files:
+        with report_read_errors(path, ExerciseError):
+            load_exercise_file(path)
+    try:
+        options.check()
+    except (ValueError, ExerciseError) as error:
+        raise CommandError(str(error), ExitStatus.USAGE) from error

@@ -245,7 +245,7 @@ def test_grade_prints_table_if_output_is_unwritable(tmp_path: Path, capsys: pyte
     assert main(["grade", str(tmp_path / "class"), "--exam", "7", "-o", str(tmp_path / "no" / "grades.csv")]) == 73
     rows = capsys.readouterr().out.removeprefix("\ufeff").splitlines()
     assert rows[0].startswith("learner,exam/build,exam/find,exam/protect,exam/maintain,total")
-    assert rows[1] == "hanako,,,,,0,400,,,nothing submitted"
+    assert rows[1] == "hanako,,,,,,400,,,no hand-in found"
 
 
 def test_play_escapes_terminal_control_sequences(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

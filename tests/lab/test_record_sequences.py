@@ -130,7 +130,8 @@ class Classroom(RuleBasedStateMachine):
     @invariant()
     def check_that_nobody_is_graded_for_the_work_of_another(self) -> None:
         folder = self.page.path.parent
-        (submission,) = (each for each in find_submissions([str(self.root)]) if each.learner == folder.name)
+        submissions = find_submissions([str(self.root)]).submissions
+        (submission,) = (each for each in submissions if each.learner == folder.name)
         graded = find_words(submission.sessions)
         owners = [learner for path, learner in self.learners.items() if path.parent == folder]
         is_readable = not any(".ipynb" in remark for remark in submission.remarks)

@@ -48,6 +48,7 @@ MAX_ID_CHARACTERS, MAX_ACTION_CHARACTERS, MAX_REMARK_CHARACTERS = 100, 200, 300
 MAX_ADVICE_CHARACTERS = 1_000
 MAX_ACTIONS, MAX_HINTS, MAX_SEED_BITS = 500, 99, 63
 """The limits on what a grade repeats from a submission."""
+_preloaded: dict[tuple[str, int, str], Task] = {}
 
 
 class GradeStatus(StrEnum):
@@ -130,6 +131,8 @@ class SessionGrade:
         How the session was graded if it does not name the current revision, or ``""``.
     is_other_exam : bool
         Whether the session was rejected because it has another exam number.
+    is_practice_exam : bool
+        Whether that other number is the one with which learners practice.
     """
 
     learner: str
@@ -162,6 +165,7 @@ class SessionGrade:
     is_superseded: bool = False
     revision_remark: str = ""
     is_other_exam: bool = False
+    is_practice_exam: bool = False
 
     @property
     def is_attempt(self) -> bool:
@@ -182,7 +186,7 @@ def mark_ungraded(grade: SessionGrade, remark: str, status: GradeStatus = GradeS
 
 
 def grade_session(
-    learner: str, text: str, *, exercises: str | PathLike[str] = "", exam: int = PRACTICE_EXAM, lang: str = "en"
+    learner: str, text: str, *, exercises: str | PathLike[str] = "", exam: int | None = PRACTICE_EXAM, lang: str = "en"
 ) -> SessionGrade:
     """Replay a saved session and grade its exercise.
 
@@ -196,8 +200,8 @@ def grade_session(
         The content of a session file.
     exercises : str or pathlib.Path, optional
         Your own lesson, as its source or its compiled file. Its last build is used.
-    exam : int, default 1
-        The exam number chosen by the instructor. Exam sessions with another number are rejected.
+    exam : int or None, default 1
+        The exam number chosen by the instructor. Exam sessions with another number are rejected. None accepts any.
     lang : str, default "en"
         The language of the remark.
 
@@ -287,7 +291,7 @@ def _mark_other_version(grade: SessionGrade, lang: str, problem: str = "") -> Se
 
 
 def _grade_attempt(
-    grade: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int, lang: str
+    grade: SessionGrade, text: str, revisions: Mapping[str, Table], exam: int | None, lang: str
 ) -> SessionGrade:
     """Replay the session file `text`, check that it starts from the exercise's cluster, and grade it.
 
@@ -301,10 +305,15 @@ def _grade_attempt(
     # The first table is the revision that the learner saw. The later ones may have corrected its goals.
     tables = _select_tables(revisions, grade.revision)
     is_exam_task = tables[0].get("exam")
-    if is_exam_task and header.get("exam") != exam:
-        other = shorten(str(header.get("exam", "?")))
+    claimed_exam = header.get("exam", "?")
+    if exam is None:
+        is_valid = isinstance(claimed_exam, int) and claimed_exam.bit_length() <= MAX_SEED_BITS
+        exam = claimed_exam if is_valid else PRACTICE_EXAM
+    if is_exam_task and claimed_exam != exam:
+        other = shorten(str(claimed_exam))
         remark = translate("grade.other-exam", lang, exercise=grade.exercise, other=other, number=exam)
-        return mark_ungraded(replace(grade, inputs=len(inputs), is_other_exam=True), remark, GradeStatus.REJECTED)
+        grade = replace(grade, inputs=len(inputs), is_other_exam=True, is_practice_exam=claimed_exam == PRACTICE_EXAM)
+        return mark_ungraded(grade, remark, GradeStatus.REJECTED)
 
     # Replay the inputs under a header with the grader's language.
     _, _, input_lines = text.lstrip().partition("\n")
@@ -313,13 +322,29 @@ def _grade_attempt(
     activities = []
     for table in tables:
         variant = exam if table.get("exam") else seed
-        activities.append(build_activity(grade.exercise, table, variant, tools))
+        activities.append(_get_activity(grade.exercise, table, variant, tools))
     if not activities[0].setup.is_origin_of(session):
         # With a known revision and the same version of hasim, nothing excuses a different initial state.
         if grade.revision in revisions and not _has_other_version(grade):
             return mark_ungraded(grade, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
         return _mark_other_version(grade, lang)
     return _grade_replay(grade, session, activities, revisions, lang)
+
+
+def preload_activity(name: str, table: Table, seed: int) -> None:
+    """Check the sample solution of an activity, so that the attempts that follow reuse its reference clusters."""
+    activity = build_activity(name, table, seed)
+    session = activity.setup.create_session()
+    if isinstance(activity, Task):
+        for entry in activity.list_solution(nodes=session.nodes):
+            session.apply(entry)
+        activity.evaluate(session)
+        _preloaded[name, seed, "crm"] = activity
+
+
+def _get_activity(name: str, table: Table, seed: int, tools: str) -> Activity:
+    task = _preloaded.get((name, seed, tools))
+    return task if task and task.table == table else build_activity(name, table, seed, tools)
 
 
 def _select_tables(revisions: Mapping[str, Table], claimed: str) -> list[Table]:
@@ -374,8 +399,7 @@ def _grade_replay(
 
 def _detect_tools(session: Session) -> str:
     """Return the tool in whose terms the hints are worded. A session file does not name the lesson's edition."""
-    actions = (step.input.action for step in session.history)
-    uses_pcs = any(isinstance(action, RunAction) and "pcs" in action.line.split() for action in actions)
+    uses_pcs = any(program.name == "pcs" for step in session.history for program in step.programs)
     return "pcs" if uses_pcs else "crm"
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
+from functools import cache
 from os import PathLike
 from pathlib import Path
 
@@ -18,9 +20,10 @@ def find_compiled_file(path: str | PathLike[str]) -> Path:
     return file.with_suffix(COMPILED_SUFFIX) if file.suffix in (".md", ".ipynb") else file
 
 
-def list_lessons_beside(path: str) -> list[Lesson]:
-    """List the instructor's lessons in the folder of a file, or none if `path` is ""."""
-    return list_own_lessons(Path(path).parent) if path else []
+def list_lessons_beside(paths: Iterable[str]) -> list[Lesson]:
+    """List the instructor's lessons in the folders of some files."""
+    folders = dict.fromkeys(Path(path).parent for path in paths)
+    return [lesson for folder in folders for lesson in list_own_lessons(folder)]
 
 
 def load_exercise_file(path: str | PathLike[str]) -> Table:
@@ -31,13 +34,20 @@ def load_exercise_file(path: str | PathLike[str]) -> Table:
     return compiled
 
 
-def find_newest_table(own_lesson: Table, name: str) -> Table:
-    """Return the latest definition of an activity of an instructor's lesson or of the course, or {} if it has none."""
-    revisions = read_revisions(own_lesson, name) or find_revisions(name)
+def find_newest_table(own_lessons: Sequence[Table], name: str) -> Table:
+    """Return the latest definition of an activity of an instructor's lessons or of the course, or {} if it has none."""
+    own_revisions = (read_revisions(lesson, name) for lesson in own_lessons)
+    revisions = next(filter(None, own_revisions), None) or find_revisions(name)
     return next(reversed(revisions.values()), {})
 
 
-def list_exam_ids(own_lesson: Table) -> list[str]:
-    """List the activities of the course and of an instructor's lesson that are graded only for an exam number."""
-    names = (*list_gradable_ids(), *list_graded_ids(own_lesson))
-    return [name for name in names if find_newest_table(own_lesson, name).get("exam")]
+def list_exam_ids(own_lessons: Sequence[Table]) -> list[str]:
+    """List the activities of the course and of an instructor's lessons that are graded only for an exam number."""
+    own_ids = [name for lesson in own_lessons for name in list_graded_ids(lesson)]
+    own_exam_ids = [name for name in own_ids if find_newest_table(own_lessons, name).get("exam")]
+    return [*_list_builtin_exam_ids(), *own_exam_ids]
+
+
+@cache
+def _list_builtin_exam_ids() -> tuple[str, ...]:
+    return tuple(name for name in list_gradable_ids() if find_newest_table([], name).get("exam"))

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from statistics import mode
 from unicodedata import normalize
 
+from hasim.course.grading.assignment import GradingOptions
 from hasim.course.grading.gradebook import (
     LearnerGrades,
     format_total,
@@ -18,7 +19,7 @@ from hasim.course.grading.gradebook import (
     list_remarks,
     sum_points,
 )
-from hasim.course.grading.runner import GradingOptions, grade_class
+from hasim.course.grading.runner import grade_class
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.export.markdown import render_code_spans, render_markdown
 from hasim.export.templating import SafeHtml, render_template
@@ -54,7 +55,6 @@ def translate_grades(
     submissions: Sequence[LearnerSubmission],
     learners: Sequence[LearnerGrades],
     options: GradingOptions,
-    tasks: Collection[str],
     progress: Callable[[int, int], None],
 ) -> list[tuple[LearnerGrades, str]]:
     """Return a (grades, language) pair for each learner, with the texts in the learner's own language if possible.
@@ -66,7 +66,7 @@ def translate_grades(
     translated = [(learner, options.lang) for learner in learners]
     for lang in set(languages) - {options.lang}:
         group = {index: submissions[index] for index, own in enumerate(languages) if own == lang}
-        grades = grade_class(list(group.values()), replace(options, lang=lang), tasks, progress)
+        grades = grade_class(list(group.values()), replace(options, lang=lang), progress)
         for index, learner in zip(group, grades, strict=True):
             # Either replay can time out, and the feedback must agree with the gradebook.
             statuses = [grade.status for grade in learner.grades]
@@ -91,6 +91,11 @@ def render_feedback(learner: LearnerGrades, max_points: Mapping[str, int], lang:
         remarks=list_remarks(learner, counted, lang),
         **create_attempt_context(lang),
     )
+
+
+def format_page_mark(name: str) -> str:
+    """Return the last line of the page with this file name, by which a later run knows that it may remove it."""
+    return f"<!-- hasim feedback: {name} -->\n"
 
 
 def name_pages(learners: Iterable[str]) -> Iterator[str]:

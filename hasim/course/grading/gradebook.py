@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import csv
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from io import StringIO
-from pathlib import PurePath
 from statistics import fmean
 from unicodedata import category, normalize
 
@@ -20,15 +19,17 @@ from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
 """The byte order mark, which some spreadsheets need to detect UTF-8."""
+MAX_LISTED_EXERCISES = 10
 
 
 @dataclass(frozen=True, slots=True)
 class LearnerGrades:
     """The grades and remarks for everything that a learner submitted.
 
-    `has_unread_work` says that a file could not be read, or that there are files but none held work for the total.
+    `has_unread_work` says that a file could not be read, or may be another learner's.
     `notices` repeats the remarks on files that were not counted or may be someone else's, with all of their names.
-    `has_omitted_exam` says that there is work on the exam, which was not to be graded.
+    `has_omitted_exam` says that there is work on the exam, which was not to be graded. `other_work` has the ids of
+    the other exercises that were left out because they are not assigned.
     """
 
     name: str
@@ -39,6 +40,7 @@ class LearnerGrades:
     progress: Mapping[str, Progress] = field(default_factory=dict)
     notices: tuple[str, ...] = ()
     has_omitted_exam: bool = False
+    other_work: Collection[str] = ()
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
@@ -89,10 +91,18 @@ def sum_points(points: Mapping[str, float]) -> float:
     return sum(value for exercise, value in points.items() if is_in_total(exercise))
 
 
+def compute_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> float | None:
+    """Return the sum of the points, or None if it is unknown or the learner has no graded work."""
+    has_work = any(grade.status is GradeStatus.GRADED and is_in_total(grade.exercise) for grade in learner.grades)
+    if not (has_work and is_total_known(learner)):
+        return None
+    return sum_points({name: grade.points for name, grade in counted.items()})
+
+
 def format_total(learner: LearnerGrades, counted: Mapping[str, SessionGrade]) -> str:
-    """Format the sum of the points, or return "" if it is unknown."""
-    total = sum_points({name: grade.points for name, grade in counted.items()})
-    return f"{total:.10g}" if is_total_known(learner) else ""
+    """Format the result of `compute_total`, or return "" if there is none."""
+    total = compute_total(learner, counted)
+    return "" if total is None else f"{total:.10g}"
 
 
 def is_total_known(learner: LearnerGrades) -> bool:
@@ -115,18 +125,33 @@ def has_ungraded_work(learner: LearnerGrades, task: str) -> bool:
 
 
 def _find_other_exam_tasks(learner: LearnerGrades) -> set[str]:
-    """Return the exam tasks on which a learner has worked only under another exam number."""
-    worked = [grade for grade in learner.grades if grade.inputs]
+    """Return the exam tasks on which a learner has worked only under another exam number, except by a slip."""
+    slips = list_slips(learner.grades)
+    return {grade.exercise for grade in _list_misnumbered(learner.grades) if grade not in slips}
+
+
+def list_slips(grades: Sequence[SessionGrade]) -> list[SessionGrade]:
+    """Return the work that is only under the practice number, if the learner has other work under the right one."""
+    if not any(grade.inputs and grade.status is GradeStatus.GRADED for grade in grades):
+        return []
+    return [grade for grade in _list_misnumbered(grades) if grade.is_practice_exam]
+
+
+def _list_misnumbered(grades: Sequence[SessionGrade]) -> list[SessionGrade]:
+    """Return the work under another exam number on the tasks that have none under the right one."""
+    worked = [grade for grade in grades if grade.inputs]
     graded = {grade.exercise for grade in worked if grade.status is GradeStatus.GRADED}
-    return {grade.exercise for grade in worked if grade.is_other_exam} - graded
+    return [grade for grade in worked if grade.is_other_exam and grade.exercise not in graded]
 
 
-def list_file_notices(learners: Sequence[LearnerGrades], skipped: Iterable[PurePath], lang: str) -> list[str]:
-    """Return a line for each file that belongs to no learner, the learners' `notices`, and one for an omitted exam."""
-    lines = [translate("grade.no-learner", lang, file=path) for path in skipped]
-    lines += [f"{learner.name}: {notice}" for learner in learners for notice in learner.notices]
+def list_notices(learners: Sequence[LearnerGrades], lang: str) -> list[str]:
+    """Return the learners' `notices`, and a line each for an omitted exam and for other work that was left out."""
+    lines = [f"{learner.name}: {notice}" for learner in learners for notice in dict.fromkeys(learner.notices)]
     if any(learner.has_omitted_exam for learner in learners):
         lines.append(translate("grade.exam-omitted", lang))
+    if names := sorted({name for learner in learners for name in learner.other_work}):
+        listed = ", ".join(names[:MAX_LISTED_EXERCISES]) + (", …" if names[MAX_LISTED_EXERCISES:] else "")
+        lines.append(translate("grade.not-assigned", lang, exercises=listed))
     return lines
 
 
@@ -157,8 +182,8 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     """Summarize the mean pre- and post-test scores of learners who took both, or return ""."""
     paired = []
     for learner in learners:
-        before_score = _score_test(learner, BEFORE)
-        after_score = _score_test(learner, AFTER)
+        before_score = score_test(learner, BEFORE)
+        after_score = score_test(learner, AFTER)
         if before_score is not None and after_score is not None:
             paired.append((before_score, after_score))
     if not paired:
@@ -169,7 +194,7 @@ def summarize_learning_gain(learners: Sequence[LearnerGrades], lang: str = "en")
     return translate("quiz.summary", lang, before=before, after=after, count=len(paired))
 
 
-def _score_test(learner: LearnerGrades, phase: str) -> float | None:
+def score_test(learner: LearnerGrades, phase: str) -> float | None:
     """Return the fraction of correct answers in a test phase, or None if it is incomplete."""
     names = [item.name for item in build_test(phase)]
     grades = list_counted_grades(learner, names)

@@ -5,31 +5,37 @@ from __future__ import annotations
 import warnings
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from os import PathLike, fspath
-from pathlib import PurePath
 from statistics import mode
 from typing import TYPE_CHECKING
 
 from hasim.course.activities.factory import get_max_points
 from hasim.course.activities.revisions import list_graded_ids
-from hasim.course.grading.exercise_file import find_newest_table, list_exam_ids, load_exercise_file
+from hasim.course.grading.assignment import GradingOptions, check_lessons, parse_lessons
+from hasim.course.grading.exercise_file import find_newest_table, list_exam_ids
 from hasim.course.grading.feedback_pages import create_attempt_context
 from hasim.course.grading.gradebook import (
     LearnerGrades,
     format_total,
     has_ungraded_work,
+    is_in_total,
+    is_total_known,
     list_counted_grades,
-    list_file_notices,
+    list_notices,
     list_remarks,
     list_warnings,
+    score_test,
     sum_points,
+    summarize_learning_gain,
 )
-from hasim.course.grading.runner import GradingOptions, grade_class
+from hasim.course.grading.roster import read_roster
+from hasim.course.grading.runner import grade_class
 from hasim.course.grading.similarity import find_similar_work
-from hasim.course.grading.submissions import find_submissions, flag_missing_submissions
+from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.registry import PRACTICE_EXAM, list_gradable_ids
-from hasim.course.lessons.selections import build_exam
+from hasim.course.lessons.selections import AFTER, BEFORE, PHASES
 from hasim.course.variants import Table, select_variant
 from hasim.export.templating import render_template
 from hasim.i18n import translate
@@ -52,17 +58,19 @@ class ClassReport:
         The points that each of them is worth.
     """
 
-    def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions, tasks: Iterable[str] = ()) -> None:
-        own_lesson = load_exercise_file(options.exercise_file) if options.exercise_file else {}
-        names = list(tasks)
+    def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions) -> None:
+        own_lessons = options.load_own_lessons()
+        names = options.list_tasks()
         if not names:
-            # By default, report the built-in activities that anyone has attempted, and all of the instructor's.
+            # By default, report all of the instructor's present activities, and the others that anyone has attempted.
             attempted = {grade.exercise for learner in learners for grade in learner.grades if grade.is_attempt}
-            names = [name for name in list_gradable_ids() if name in attempted] + list_graded_ids(own_lesson)
-            exam_ids = list_exam_ids(own_lesson)
+            own_ids = [name for lesson in own_lessons for name in list_graded_ids(lesson)]
+            names = [name for name in list_gradable_ids() if name in attempted] + options.list_own_tasks()
+            names += [name for name in own_ids if name in attempted]
+            exam_ids = list_exam_ids(own_lessons)
             names = [name for name in names if name not in exam_ids]
         self.tasks = list(dict.fromkeys(names))
-        self._tables = {task: find_newest_table(own_lesson, task) for task in self.tasks}
+        self._tables = {task: find_newest_table(own_lessons, task) for task in self.tasks}
         self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
         self._learners = learners
         self._lang = options.lang
@@ -146,7 +154,8 @@ class ClassReport:
         pandas.DataFrame
             The columns are ``context`` (a prediction's commands, or the id of a question), ``question``, ``answer``,
             ``correct_answer``, ``learners`` (who gave the answer), and ``answered`` (who answered the question).
-            Predictions and their results are taken from the notebooks without being verified.
+            Predictions and their results are taken from the notebooks without being verified. For the short test,
+            see `short_test`.
         """
         answers = [answer for learner in self._learners for answer in learner.predictions]
         answers += [
@@ -160,7 +169,7 @@ class ClassReport:
                 correct_label=grade.correct_answer,
             )
             for grade in self._grades
-            if grade.is_quiz
+            if grade.is_quiz and is_in_total(grade.exercise)
         ]
         answered = Counter(answer.key for answer in answers)
         groups = defaultdict(list)
@@ -176,6 +185,29 @@ class ClassReport:
             rows.append((*texts, len(group), answered[group[0].key]))
         dtypes = dict.fromkeys(("context", "question", "answer", "correct_answer"), str)
         return build_frame(rows, dtypes | {"learners": int, "answered": int})
+
+    def short_test(self) -> pd.DataFrame:
+        """Return how many learners answered each question of the short test correctly, before and after the course.
+
+        Returns
+        -------
+        pandas.DataFrame
+            One row per concept on which anyone gave an answer. The columns are ``question`` (its title),
+            ``correct_before``, ``answered_before``, ``correct_after``, and ``answered_after``.
+        """
+        results: dict[str, dict[str, list[bool]]] = defaultdict(lambda: {phase: [] for phase in PHASES})
+        titles: dict[str, str] = {}
+        for task in self.tasks:
+            phase, _, concept = task.partition("/")
+            if not is_in_total(task) and (marks := [row[task].done for row in self._rows if task in row]):
+                results[concept][phase] = marks
+                titles.setdefault(concept, self._get_title(task))
+        rows = [
+            (titles[concept], sum(marks[BEFORE]), len(marks[BEFORE]), sum(marks[AFTER]), len(marks[AFTER]))
+            for concept, marks in results.items()
+        ]
+        counts = ("correct_before", "answered_before", "correct_after", "answered_after")
+        return build_frame(rows, {"question": str} | dict.fromkeys(counts, int))
 
     def hints(self) -> pd.DataFrame:
         """Return the attempts in which a learner used a hint or Show me. Neither costs points.
@@ -214,20 +246,22 @@ class ClassReport:
                 "name": learner.name,
                 "grades": row,
                 "progress": learner.progress,
-                "total": format_total(learner, row),
+                "total": format_total(learner, row) or ("–" if is_total_known(learner) else "?"),
+                "test_scores": [score_test(learner, phase) for phase in PHASES],
                 "remarks": list_remarks(learner, row, self._lang),
                 "ungraded": {task for task in self.tasks if has_ungraded_work(learner, task)},
             }
             for learner, row in zip(self._learners, self._rows, strict=True)
         ]
-        tables = ("unmet_goals", "wrong_answers", "hints", "similar_work")
+        tables = ("unmet_goals", "wrong_answers", "short_test", "hints", "similar_work")
         return render_template(
             "class_report.html",
             lang=self._lang,
             say=lambda key, **fields: translate(f"class_report.{key}", self._lang, **fields),
             **create_attempt_context(self._lang),
             get_hint=self._get_hint,
-            titles={task: self._get_title(task) for task in self.tasks},
+            titles={task: self._get_title(task) for task in self.tasks if is_in_total(task)},
+            learning_gain=summarize_learning_gain(self._learners, self._lang),
             max_points=self.max_points,
             maximum=sum_points(self.max_points),
             learners=learners,
@@ -249,15 +283,14 @@ class ClassReport:
         return "" if "{" in text else text  # A placeholder differs between learners.
 
 
-def list_exam_tasks(exam: int | None, own: Iterable[str]) -> list[str]:
-    """Return the ids that are graded for an exam number, or [] to grade everything but the exam."""
-    if exam is None:
-        return []
-    return [*(task.name for task in build_exam(exam or PRACTICE_EXAM)), *own]
-
-
 def grade_submissions(
-    path: str | PathLike[str], *, exercises: str | PathLike[str] = "", exam: int | None = None, lang: str = "en"
+    path: str | PathLike[str],
+    *,
+    roster: str | PathLike[str] = "",
+    lessons: str | Iterable[int] | None = None,
+    exercises: str | PathLike[str] | Iterable[str | PathLike[str]] = "",
+    exam: int | None = None,
+    lang: str = "en",
 ) -> ClassReport:
     """Grade a class as ``hasim grade`` does, replaying each session in a subprocess with resource limits.
 
@@ -265,8 +298,12 @@ def grade_submissions(
     ----------
     path : str or pathlib.Path
         A folder or zip archive with one file or subfolder per learner.
-    exercises : str or pathlib.Path, optional
-        Your own built lesson, as its ``.md`` or ``.lesson.json`` file.
+    roster : str or pathlib.Path, optional
+        A list, CSV file, or ``.xlsx`` file of the learners. Each file then belongs to the learner whom its path names.
+    lessons : str or iterable of int, optional
+        The assigned lessons, such as ``"1-4,7"`` or ``[1, 2]``. Other work is left out.
+    exercises : str or pathlib.Path, or an iterable of them, optional
+        Your own built lessons, as their ``.md`` or ``.lesson.json`` files.
     exam : int, optional
         Grade the exam with this number instead of the built-in exercises. By default, the exam is left out.
     lang : {"en", "ja"}, default "en"
@@ -279,15 +316,17 @@ def grade_submissions(
     Raises
     ------
     OSError
-        If `path` or `exercises` cannot be read.
+        If `path`, `roster`, or `exercises` cannot be read.
     ExerciseError
         If `exercises` is not a built lesson.
+    ValueError
+        If `roster` has no learners, if `lessons` names no homework, or if it is given together with `exam`.
 
     Warns
     -----
     UserWarning
         For each learner whose points are incomplete because work could not be graded, for files that were not
-        counted or may belong to different learners, and if work on the exam was left out.
+        counted or may belong to different learners, and if work was left out.
 
     Examples
     --------
@@ -301,13 +340,25 @@ def grade_submissions(
                             goal  learners
     0  the website runs on node1         1
     """
-    options = GradingOptions(exam or PRACTICE_EXAM, lang, exercise_file=fspath(exercises))
-    own_ids = list_graded_ids(load_exercise_file(exercises)) if exercises else []
-    tasks = list_exam_tasks(exam, own_ids)
-    skipped: list[PurePath] = []
-    submissions = find_submissions([fspath(path)], lang, exclude=options.exercise_file, on_skip=skipped.append)
-    flag_missing_submissions(submissions, skipped, lang)
-    learners = grade_class(submissions, options, tasks, lambda done, total: None)
-    for message in (*list_file_notices(learners, skipped, lang), *list_warnings(learners, lang)):
+    paths = [exercises] if isinstance(exercises, str | PathLike) else exercises
+    files = [fspath(each) for each in paths]
+    options = GradingOptions(exam, lang, exercise_files=tuple(filter(None, files)))
+    if exam == 0:
+        options = replace(options, exam=PRACTICE_EXAM)
+    if lessons is not None:
+        numbers = parse_lessons(lessons) if isinstance(lessons, str) else check_lessons(lessons)
+        options = replace(options, lessons=numbers)
+    options.check()
+    table = read_roster(fspath(roster)) if roster else None
+    own_files = (*options.exercise_files, fspath(roster))
+    found = find_submissions([fspath(path)], lang, roster=table.entries if table else (), exclude=own_files)
+    learners = grade_class(found.submissions, options, lambda done, total: None)
+    messages = [table.describe(lang)] if table and table.legacy_encoding else []
+    for message in (
+        *messages,
+        *found.list_notices(lang),
+        *list_notices(learners, lang),
+        *list_warnings(learners, lang),
+    ):
         warnings.warn("".join(filter(str.isprintable, message)), stacklevel=2)
-    return ClassReport(learners, options, tasks)
+    return ClassReport(learners, options)

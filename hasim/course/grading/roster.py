@@ -1,118 +1,222 @@
-"""Match submissions to the class roster."""
+"""Read a class roster as people save it: a list, a table, or the export of a learning management system."""
 
 from __future__ import annotations
 
 import csv
 import re
 from collections import Counter
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
-from unicodedata import normalize
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from io import BytesIO, StringIO
+from statistics import mode
 
-from hasim.course.grading.submitted_files import LearnerSubmission
+from hasim.course.grading.roster_columns import RosterColumns, classify_heading, find_columns, is_code
+from hasim.host_files import read_bytes
+from hasim.i18n import format_list, translate
+from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes
 
-NAME_COLUMNS = ("learner", "name", "fullname", "student", "学習者", "氏名", "名前", "フルネーム", "受講者")
-ID_COLUMNS = ("id", "identifier", "username", "学籍番号")
-"""The recognized column headings, normalized. They include those of Moodle's worksheet and Canvas's gradebook."""
-_CANVAS_SUBHEADING = "Points Possible"
-_FORMAT_ADVICE = 'list one name per line, or use a CSV file with a column "name"'
-_DELIMITERS = ",;\t|"
+CANVAS_SUBHEADING = "Points Possible"
+MAX_ROWS, MAX_TITLE_ROWS, MAX_ROSTER_MB = 20_000, 30, 8
+_FORMAT_ADVICE = 'list one name per line, or use a CSV or .xlsx file with a column "name"'
+_DELIMITERS = "\t;|,"
+_XLSX_SIGNATURE, _XLS_SIGNATURE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+_INVERTED_NAME = re.compile(r'[^,;|\t\d@"]+, [^,;|\t\d@"]+')
+Row = list[str]
 
 
 @dataclass(frozen=True, slots=True)
 class RosterEntry:
-    """A learner's name, and an optional number or user name."""
+    """A learner, with the name for the gradebook and the index of the learner's row in `Roster.rows`.
 
-    name: str
-    id: str = ""
+    A path can spell one of `names` or `logins`, which include e-mail addresses. `numbers` tell namesakes apart.
+    """
 
-
-def parse_roster(text: str) -> list[RosterEntry]:
-    """Parse a CSV file with a name column, or a list with one name per line. Raise ValueError if it is invalid."""
-    lines = [line for line in text.splitlines() if line.strip()]
-    if lines and lines[0].startswith("sep="):  # A hint for Excel.
-        del lines[0]
-    entries = dict.fromkeys(_read_entries(lines))
-    learners = [entry for entry in entries if entry.name not in ("", _CANVAS_SUBHEADING)]
-    if not learners:
-        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
-    return learners
+    label: str
+    names: tuple[str, ...] = ()
+    logins: tuple[str, ...] = ()
+    numbers: frozenset[str] = frozenset()
+    row: int = 0
 
 
-def _read_entries(lines: list[str]) -> list[RosterEntry]:
-    """Return an entry for each row of a table, or for each line of a list. A table without names has none."""
-    heading, *rows = _split_table(lines)
-    columns = [_normalize(cell) or "-" for cell in heading]
-    name_column = _find_column(NAME_COLUMNS, columns)
-    id_column = _find_column(ID_COLUMNS, columns)
-    if name_column and len(columns) > 1:  # A table.
-        entries = []
-        for row in rows:
-            cells = dict(zip(columns, map(str.strip, row), strict=False))
-            identifier = cells.get(id_column, "").rpartition(" ")[2]  # Moodle writes "Participant 123".
-            entries.append(RosterEntry(cells.get(name_column, ""), identifier))
-        return entries
-    if id_column:  # A table without names.
-        return []
-    # A list, which may have a heading.
-    names = lines[1:] if name_column else lines
-    return [RosterEntry(_parse_name(line)) for line in names]
+@dataclass(frozen=True, slots=True)
+class Roster:
+    """The learners, and the table from which they were read. `heading` is empty if the table has none."""
 
+    entries: list[RosterEntry]
+    heading: Row
+    rows: list[Row]
+    columns: RosterColumns
+    legacy_encoding: str = ""
 
-def _find_column(headings: Iterable[str], columns: Sequence[str]) -> str:
-    """Return the first of the recognized headings that a table has, or ""."""
-    return next((heading for heading in headings if heading in columns), "")
-
-
-def _split_table(lines: list[str]) -> list[list[str]]:
-    """Return at least one row of cells, split at the delimiter that gives the most known column headings."""
-    if not lines:
-        return [[]]
-    try:
-        # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
-        tables = [list(csv.reader(lines, delimiter=delimiter, skipinitialspace=True)) for delimiter in _DELIMITERS]
-    except csv.Error as error:
-        raise ValueError(str(error)) from None
-    return max(tables, key=lambda table: _count_known_columns(table[0]))
-
-
-def _count_known_columns(heading: Iterable[str]) -> int:
-    return sum(_normalize(cell) in (*NAME_COLUMNS, *ID_COLUMNS) for cell in heading)
-
-
-def _parse_name(line: str) -> str:
-    """Return the name on a line of a list. Raise ValueError if the line looks like a row of a table."""
-    name = line.strip().strip(_DELIMITERS)
-    if quoted := re.fullmatch(r'"([^"]*)"', name):
-        return quoted[1]
-    is_inverted_name = re.fullmatch(rf"[^{_DELIMITERS}\d@]+, [^{_DELIMITERS}\d@]+", name)  # Lee, Ann
-    if set(name) & set(_DELIMITERS) and not is_inverted_name:
-        raise ValueError(f"{name!r} has several columns; {_FORMAT_ADVICE}")
-    return name
-
-
-def apply_roster(submissions: Iterable[LearnerSubmission], roster: Sequence[RosterEntry]) -> list[LearnerSubmission]:
-    """Return one submission per roster entry, in order, followed by the submissions that match no single entry."""
-    counts = Counter(entry.name for entry in roster)
-    by_entry = {}
-    for entry in roster:
-        has_unique_name = counts[entry.name] == 1
-        by_entry[entry] = LearnerSubmission(entry.name if has_unique_name else f"{entry.name} ({entry.id})")
-    unmatched = []
-    for submission in submissions:
-        name = _normalize(submission.learner)
-        # Names come first, because the roster's numbers may not be those of the learning management system.
-        matches = [entry for entry in roster if _normalize(entry.name) == name]
-        if len(matches) != 1:
-            matches = [entry for entry in roster if entry.id and _normalize(entry.id) in (name, submission.lms_id)]
-        if len(matches) == 1:
-            by_entry[matches[0]].extend(submission)
+    def describe(self, lang: str) -> str:
+        """Say what was read, so that the instructor can see a mistake."""
+        used = sorted({*self.columns.name, *self.columns.aliases, *self.columns.logins})
+        if self.heading:
+            headings = [self.heading[column].strip() or str(column + 1) for column in used]
+            source = translate("roster.columns", lang, count=len(used), columns=format_list(headings, lang))
         else:
-            submission.is_on_roster = False
-            unmatched.append(submission)
-    return [*by_entry.values(), *unmatched]
+            source = translate("roster.no-heading", lang, name=self.entries[0].label)
+        text = translate("roster.read", lang, count=len(self.entries), source=source)
+        if self.legacy_encoding:
+            text += translate("roster.encoding", lang, encoding=self.legacy_encoding)
+        return text
 
 
-def _normalize(name: str) -> str:
-    """Drop case, spaces and punctuation, as Canvas does in file names."""
-    return "".join(filter(str.isalnum, normalize("NFKC", name).casefold()))
+def read_roster(path: str, encoding: str = "") -> Roster:
+    """Read a text or .xlsx file. Raise OSError if it is unreadable, and ValueError if it is no roster."""
+    data = read_bytes(path)
+    if len(data) > MAX_ROSTER_MB * 2**20:
+        raise ValueError(f"larger than {MAX_ROSTER_MB} MiB")
+    if data.startswith(_XLSX_SIGNATURE):
+        return _build_roster(_read_workbook(data))
+    if data.startswith(_XLS_SIGNATURE):
+        raise ValueError("this kind of workbook cannot be read; save it as .xlsx or CSV, without a password")
+    try:
+        decoded = DecodedText(data.decode(encoding)) if encoding else decode_bytes(data)
+    except (UnknownEncodingError, UnicodeError) as error:
+        problem = f"not text in {encoding or 'a known encoding'}"
+        raise ValueError(f"{problem}; save it as UTF-8, or name its encoding with --encoding") from error
+    except LookupError as error:
+        raise ValueError(f"unknown encoding: {encoding}") from error
+    return replace(parse_roster(decoded.text), legacy_encoding=decoded.legacy_encoding)
+
+
+def parse_roster(text: str) -> Roster:
+    """Parse a table, or a list with one name per line. Raise ValueError if it has no learners."""
+    text = text.lstrip("\ufeff").rstrip("\x1a\0")
+    text = re.sub(r'\A"?sep=.*', "", text.replace("\r\n", "\n").replace("\r", "\n"))  # A hint for Excel.
+    try:
+        return _build_roster(_split_cells(text))
+    except csv.Error as error:
+        raise ValueError(f"not a valid CSV file: {error}") from None
+
+
+def _read_workbook(data: bytes) -> list[Row]:
+    """Return the cells of the only sheet that has any, or else of the only one with a heading for names."""
+    import pandas as pd
+
+    try:
+        frames = pd.read_excel(
+            BytesIO(data), None, header=None, dtype=str, na_filter=False, nrows=MAX_ROWS + 1, engine="openpyxl"
+        )
+    except Exception as error:  # openpyxl raises many types for damaged data.
+        raise ValueError(f"not a valid .xlsx file ({error}); save it as CSV") from error
+    sheets: dict[str, list[Row]] = {name: frame.to_numpy().tolist() for name, frame in frames.items() if frame.size}
+    if len(sheets) > 1:
+        sheets = {name: rows for name, rows in sheets.items() if _find_known_heading(rows) is not None} or sheets
+    if len(sheets) > 1:
+        raise ValueError(f"several sheets could be the roster ({', '.join(sheets)}); save that one by itself")
+    return next(iter(sheets.values()), [])
+
+
+def _split_cells(text: str) -> list[Row]:
+    """Split a text at the delimiter that gives the most known headings, or else the most rows of equal width."""
+
+    def split(delimiter: str, *, strict: bool = False) -> list[Row]:
+        return list(csv.reader(StringIO(text), delimiter=delimiter, skipinitialspace=True, strict=strict))
+
+    def score(delimiter: str) -> tuple[int, int]:
+        rows = [row for row in split(delimiter) if row]
+        known = max(map(_count_known_headings, rows[:MAX_TITLE_ROWS]), default=0)
+        widths = Counter(len(row) for row in rows if len(row) > 1)
+        return known, max(widths.values(), default=0)
+
+    # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
+    delimiter = max(_DELIMITERS, key=score)
+    rows = split(delimiter)
+    if any("\n" in cell for row in rows for cell in row):
+        split(delimiter, strict=True)  # A quotation mark that is never closed would swallow the rows after it.
+    lines = [line.strip() for line in text.split("\n") if line.strip()]
+    has_only_names = all(_INVERTED_NAME.fullmatch(line) for line in lines if "," in line)
+    if delimiter == "," and has_only_names and score(delimiter)[0] < 2:
+        return [[line.strip('"')] for line in lines]
+    return rows
+
+
+def _build_roster(table: list[Row]) -> Roster:
+    if len(table) > MAX_ROWS:
+        raise ValueError(f"more than {MAX_ROWS} rows")
+    width = max(map(len, table), default=0)
+    rows = [row + [""] * (width - len(row)) for row in table if _has_content(row)]
+    index = _find_known_heading(rows)
+    if index is None:
+        index = _find_unknown_heading(rows)
+    heading = [] if index is None else rows[index]
+    rows = rows if index is None else rows[index + 1 :]
+    # A long table may repeat its heading, and Canvas describes each assignment below it.
+    cells_by_row = {
+        number: [" ".join(cell.split()) for cell in row]
+        for number, row in enumerate(rows)
+        if row != heading and row[0].strip() != CANVAS_SUBHEADING
+    }
+    columns = find_columns(heading, list(cells_by_row.values()))
+    entries = [_build_entry(cells, columns, number) for number, cells in cells_by_row.items()]
+    entries = [entry for entry in entries if entry.label]
+    if not entries:
+        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
+    return Roster(_label_namesakes(entries), heading, rows, columns)
+
+
+def _has_content(row: Row) -> bool:
+    """Return whether a row is more than blanks, a rule of dashes, or a comment."""
+    filled = [cell for cell in row if any(map(str.isalnum, cell))]
+    return bool(filled) and not filled[0].lstrip().startswith("# ")
+
+
+def _count_known_headings(row: Row) -> int:
+    return sum(bool(classify_heading(cell)) for cell in row)
+
+
+def _find_known_heading(rows: Sequence[Row]) -> int | None:
+    """Return the index of the first row with the most known headings, of which one must be for a name or an ID."""
+    counts = {}
+    for index, row in enumerate(rows[:MAX_TITLE_ROWS]):
+        others = [other for other in rows if other != row]
+        for column, cell in enumerate(row):
+            # "Student" is no heading if it is also the role of others.
+            if classify_heading(cell) not in ("", "other") and all(other[column] != cell for other in others):
+                counts[index] = _count_known_headings(row)
+    return max(counts, key=counts.__getitem__, default=None)
+
+
+def _find_unknown_heading(rows: Sequence[Row]) -> int | None:
+    """Return the index of the row that has a word above a column of numbers or addresses.
+
+    Without that evidence, the first row counts as a learner, because an extra blank row does no harm.
+    """
+    for index, row in enumerate(rows[:MAX_TITLE_ROWS]):
+        below = rows[index + 1 :]
+        filled_count = mode(sum(map(bool, other)) for other in below) if below else 0
+        if sum(map(bool, row)) < max(2, filled_count):
+            continue  # A title.
+        for column, cell in enumerate(row):
+            values = [other[column] for other in below if other[column].strip()]
+            if cell.strip() and not is_code(cell) and values and all(map(is_code, values)):
+                return index
+        return None
+    return None
+
+
+def _build_entry(cells: Row, columns: RosterColumns, row: int) -> RosterEntry:
+    name = " ".join(cells[column] for column in columns.name if cells[column])
+    names = tuple(filter(None, (name, *(cells[column] for column in columns.aliases))))
+    logins = tuple(cells[column] for column in columns.logins if cells[column])
+    # Moodle writes "Participant 123".
+    numbers = frozenset(number for login in logins for number in re.findall(r"\d+$", login))
+    return RosterEntry(next(iter(names + logins), ""), names, logins, numbers, row)
+
+
+def _label_namesakes(entries: Sequence[RosterEntry]) -> list[RosterEntry]:
+    """Add a login to the label of each namesake, and a running number if that is not enough."""
+    counts = Counter(entry.label for entry in entries)
+    labels = [
+        f"{entry.label} ({entry.logins[0]})" if counts[entry.label] > 1 and entry.logins else entry.label
+        for entry in entries
+    ]
+    counts = Counter(labels)
+    seen: Counter[str] = Counter()
+    labeled = []
+    for entry, label in zip(entries, labels, strict=True):
+        seen[label] += 1
+        labeled.append(replace(entry, label=f"{label} ({seen[label]})" if counts[label] > 1 else label))
+    return labeled

@@ -41,6 +41,7 @@ MAX_COMPRESSION_RATIO, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_ENTRIES = 100, 2, 50_000
 """The limits beyond which an archive is rejected as a bomb. The ratio applies to entries over 1 MiB."""
 MAX_ANSWER_CHARACTERS = 200
 IGNORED = (".ipynb_checkpoints", "lost+found", "__MACOSX")
+_HIDDEN_ON_WINDOWS = ("desktop.ini", "Thumbs.db")
 _UTF8_FLAG = 0x800
 _ADDED_SUFFIX = re.compile(r"\.(json|txt)\Z")
 """Matches what some browsers append to the name of a file that they download."""
@@ -50,11 +51,15 @@ _NAME_ENCODINGS = ("cp932", "cp437")
 
 @dataclass(frozen=True, slots=True)
 class SubmittedSession:
-    """The text of a session file, with the name and modification time (Unix seconds) of the file that holds it."""
+    """The text of a session file, with the name and modification time (Unix seconds) of the file that holds it.
+
+    Sessions with different values of `source` come from files that only their names have given to one learner.
+    """
 
     name: str
     text: str
     modified: float = 0.0
+    source: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,20 +79,18 @@ class SubmittedAnswer:
 class LearnerSubmission:
     """A learner's sessions, and any problems in collecting them.
 
-    `lms_id` is the learner's number in a learning management system. `files` are the real files that were read, and
-    `unused` names the submitted files that hold no exercises. `sources` has the names of the files and folders that
-    were assigned to the learner. `is_workspace` is true for a learner's own lesson folder, which has unopened lessons.
+    `files` are the real files that were read, and `unused` names the submitted files that hold no exercises. `sources`
+    has the names of the files and folders that were assigned to the learner without a roster. `is_workspace` is true
+    for a learner's own lesson folder, which has unopened lessons.
     `used_notebooks` names the notebooks that hold any work, graded or not.
     """
 
     learner: str
-    lms_id: str = ""
     files: list[Path] = field(default_factory=list)
     sessions: list[SubmittedSession] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
     unused: list[str] = field(default_factory=list)
     predictions: dict[str, SubmittedAnswer] = field(default_factory=dict)
-    is_on_roster: bool = True
     done_keys: set[str] = field(default_factory=set)
     sources: set[str] = field(default_factory=set, compare=False)
     is_workspace: bool = False
@@ -117,6 +120,12 @@ def get_file_kind(name: str) -> str:
         return ""
     names = (name.lower(), _ADDED_SUFFIX.sub("", name.lower()))
     return next((suffix for suffix in SIZE_LIMITS_MB for each in names if each.endswith(suffix)), "")
+
+
+def is_incidental(path: PurePath) -> bool:
+    """Return whether a file is hidden and holds no work, so that nobody has meant to submit it."""
+    is_hidden = path.name.startswith((".", "~$")) or path.name in _HIDDEN_ON_WINDOWS
+    return (is_hidden or HIDDEN_FOLDER in path.parent.parts) and not get_file_kind(path.name)
 
 
 def open_archive(file: Path | IO[bytes], lang: str) -> ZipFile:
@@ -166,6 +175,9 @@ class SubmissionReader:
 
     def __init__(self, submission: LearnerSubmission, lang: str) -> None:
         self.submission = submission
+        self.source = ""
+        """The `SubmittedSession.source` of the files that are read next."""
+        self._sources: dict[PurePath, str] = {}
         self._lang = lang
         self._file_count = self._byte_count = 0
         self._files: list[SubmittedFile] = []
@@ -188,7 +200,8 @@ class SubmissionReader:
     def read_path(self, path: Path) -> None:
         """Read a file, or all files in a folder."""
         if os.path.islink(path) or not os.path.isdir(path):
-            self._read_file(path)
+            if not is_incidental(path):
+                self._read_file(path)
             return
         for count, (folder, subfolders, names) in enumerate(os.walk(path, onerror=self._report_folder), 1):
             links = [name for name in subfolders if os.path.islink(Path(folder, name))]
@@ -198,25 +211,25 @@ class SubmissionReader:
                 # `_read_file` reports a link instead of following it.
                 if name in links or get_file_kind(name):
                     self._read_file(Path(folder, name))
-                elif not name.startswith(".") and HIDDEN_FOLDER not in Path(folder).parts:
+                elif not is_incidental(Path(folder, name)):
                     self.submission.unused.append(name)
             depth = len(Path(folder).parts) - len(path.parts)
             if subfolders and (count >= MAX_FOLDERS or depth >= MAX_DEPTH):
                 subfolders.clear()
-                self._report("", "grade.too-many-folders")
+                self.report("", "grade.too-many-folders")
 
     def read_entries(self, archive: ZipFile, entries: Iterable[ZipInfo], path: PurePath, depth: int = 0) -> None:
         """Read entries of the archive at `path`. `depth` counts the archives that the learner has put around them."""
         for entry in entries:
             parts = split_entry_name(entry)
             if escapes_archive(entry):
-                self._report(entry.filename, "grade.outside-archive")
+                self.report(entry.filename, "grade.outside-archive")
             elif not parts or any(part in IGNORED for part in parts):
                 continue
             elif stat.S_ISLNK(entry.external_attr >> 16):  # The upper 16 bits are the Unix file mode.
-                self._report(parts[-1], "grade.link")
-            elif (HIDDEN_FOLDER in parts or parts[-1].startswith(".")) and not get_file_kind(parts[-1]):
-                continue  # The learner did not mean to submit it.
+                self.report(parts[-1], "grade.link")
+            elif is_incidental(PurePath(*parts)):
+                continue
             elif not entry.is_dir():
                 self._read_entry(archive, entry, path.joinpath(*parts), depth)
 
@@ -225,7 +238,7 @@ class SubmissionReader:
         try:
             status = path.lstat()
             if stat.S_ISLNK(status.st_mode):
-                self._report(path.name, "grade.link")
+                self.report(path.name, "grade.link")
             elif self._reserve_quota(path.name, status.st_size):
                 self.submission.files.append(path)
                 data = read_bytes(str(path), regular_only=True)
@@ -233,14 +246,14 @@ class SubmissionReader:
                 if len(data) <= status.st_size or self._reserve_quota(path.name, len(data)):
                     self._parse(path, data, status.st_mtime, depth=0)
         except OSError as error:
-            self._report(path.name, "grade.unreadable", reason=error.strerror or error)
+            self.report(path.name, "grade.unreadable", reason=error.strerror or error)
 
     def _read_entry(self, archive: ZipFile, entry: ZipInfo, path: PurePath, depth: int) -> None:
         """Read a file in an archive within the size limits, or report why it cannot be read."""
         name = path.name
         max_plausible_bytes = max(2**20, MAX_COMPRESSION_RATIO * entry.compress_size)
         if get_file_kind(name) and entry.file_size > max_plausible_bytes:
-            self._report(name, "grade.bomb")
+            self.report(name, "grade.bomb")
         elif self._reserve_quota(name, entry.file_size):
             try:
                 if entry.compress_type not in (ZIP_STORED, ZIP_DEFLATED):  # zipfile does not limit the other methods.
@@ -248,7 +261,7 @@ class SubmissionReader:
                 with archive.open(entry) as file:
                     data = file.read(entry.file_size)  # The declared size may be false.
             except Exception as error:  # zipfile raises many types for damaged or encrypted data.
-                self._report(name, "grade.unreadable", reason=error)
+                self.report(name, "grade.unreadable", reason=error)
             else:
                 self._parse(path, data, modified=0.0, depth=depth)
 
@@ -258,11 +271,11 @@ class SubmissionReader:
         if not kind:
             self.submission.unused.append(name)
         elif size > SIZE_LIMITS_MB[kind] * 2**20:
-            self._report(name, "grade.too-large", megabytes=SIZE_LIMITS_MB[kind])
+            self.report(name, "grade.too-large", megabytes=SIZE_LIMITS_MB[kind])
         elif self._byte_count + size > MAX_LEARNER_MB * 2**20:
-            self._report("", "grade.too-large-in-total", megabytes=MAX_LEARNER_MB)
+            self.report("", "grade.too-large-in-total", megabytes=MAX_LEARNER_MB)
         elif self._file_count >= MAX_FILES:
-            self._report("", "grade.too-many-files", count=MAX_FILES)
+            self.report("", "grade.too-many-files", count=MAX_FILES)
         else:
             self._file_count += 1
             self._byte_count += size
@@ -273,6 +286,7 @@ class SubmissionReader:
         """Collect the work in a file. `depth` counts the archives around the file."""
         name = path.name
         kind = get_file_kind(name)
+        self._sources[path] = self.source
         if kind == NOTEBOOK_SUFFIX:
             self._notebooks.append(path)
         try:
@@ -280,22 +294,24 @@ class SubmissionReader:
                 work, record_data = _extract_work(shorten(name), kind, data)
                 self._files.append(SubmittedFile(path, kind, modified, work, parse_copy(record_data)))
             elif depth >= MAX_ARCHIVE_DEPTH:
-                self._report(name, "grade.bomb")
+                self.report(name, "grade.bomb")
             else:
                 with open_archive(BytesIO(data), self._lang) as archive:
                     self.read_entries(archive, archive.infolist(), path, depth + 1)
         except (json.JSONDecodeError, RecursionError):
-            self._report(name, "grade.unreadable", reason=translate("grade.damaged-notebook", self._lang))
+            self.report(name, "grade.unreadable", reason=translate("grade.damaged-notebook", self._lang))
         except (OSError, ValueError) as error:
-            self._report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
+            self.report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
 
     def _add_sessions(self, path: PurePath, texts: list[str], modified: float) -> None:
         """Add the sessions from a file, up to a limit. One without an exercise is unused, unless it is an autosave."""
         name = path.name
         room = MAX_FILES - len(self.submission.sessions)
-        self.submission.sessions += [SubmittedSession(name, text, modified) for text in texts[:room]]
+        self.submission.sessions += [
+            SubmittedSession(name, text, modified, self._sources[path]) for text in texts[:room]
+        ]
         if len(texts) > room:
-            self._report("", "grade.too-many-files", count=MAX_FILES)
+            self.report("", "grade.too-many-files", count=MAX_FILES)
         if HIDDEN_FOLDER not in path.parts and all(read_exercise_name(text) == "" for text in texts):
             self.submission.unused.append(name)
 
@@ -319,9 +335,9 @@ class SubmissionReader:
                     predictions.setdefault(answer.key, answer)
 
     def _report_folder(self, error: OSError) -> None:
-        self._report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
+        self.report("", "grade.unreadable", reason=f"{error.strerror} ({Path(str(error.filename)).name})")
 
-    def _report(self, name: str, key: str, **fields: object) -> None:
+    def report(self, name: str, key: str, **fields: object) -> None:
         """Add the message `key` as a remark on the file `name`, or with "" on the whole submission."""
         remark = (f"{name}: " if name else "") + translate(key, self._lang, **fields)
         if len(self.submission.remarks) < MAX_FILES and remark not in self.submission.remarks:

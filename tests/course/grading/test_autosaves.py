@@ -24,7 +24,7 @@ def read_graded(folder: Path, packing: str) -> str:
     elif packing == "own archive":
         shutil.make_archive(str(folder), "zip", folder)
         shutil.rmtree(folder)
-    (submission,) = (each for each in find_submissions([str(submissions)]) if each.learner == folder.name)
+    (submission,) = (each for each in find_submissions([str(submissions)]).submissions if each.learner == folder.name)
     return "".join(session.text for session in submission.sessions)
 
 
@@ -63,10 +63,10 @@ def test_autosave_beside_a_damaged_notebook_does_not_count(bob: Path, packing: s
 def test_opening_a_submission_changes_nothing_in_it(bob: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Opening makes a backup of the other learner's autosave, and the instructor is now in that folder."""
     RecordPage(bob / "a.ipynb").type_command("ALICE")
-    (before,) = find_submissions([str(bob.parent)])
+    (before,) = find_submissions([str(bob.parent)]).submissions
     assert RecordPage(bob / "a.ipynb").backup
     monkeypatch.chdir(bob)
-    (after,) = find_submissions([str(bob.parent)])
+    (after,) = find_submissions([str(bob.parent)]).submissions
     assert (after.sessions, after.unused, after.remarks) == (before.sessions, before.unused, before.remarks)
 
 

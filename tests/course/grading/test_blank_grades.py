@@ -1,8 +1,6 @@
 """Tests that work that could not be graded is retried, and is never reported as a zero."""
 
 import json
-import subprocess
-from dataclasses import asdict
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -10,17 +8,17 @@ import pytest
 
 from hasim.cli import main
 from hasim.course.grading import runner
+from hasim.course.grading.assignment import GradingOptions
 from hasim.course.grading.autograde import GradeStatus, SessionGrade, mark_ungraded
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.report import grade_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession
+from hasim.course.grading.workers import WorkerPool, create_aborted_grade
 
 TASK = "failover/bring-back"
 SOLVED = SessionGrade("", TASK, done=True, points=100)
 PARTIAL = SessionGrade("", TASK, points=50)
-SUCCESS = subprocess.CompletedProcess("", 0, json.dumps(asdict(SOLVED)).encode(), b"")
-CRASH = subprocess.CompletedProcess("", 9, b"", b"")
-TIMEOUT = subprocess.TimeoutExpired("", 200)
+TIMEOUT = create_aborted_grade("grading did not finish within 200 s")
 SESSION = json.dumps({"hasim": 1, "exercise": TASK, "lang": "ja"})
 
 
@@ -30,22 +28,18 @@ def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Mock:
     monkeypatch.chdir(tmp_path)
     Path("ann.jsonl").write_text(SESSION, encoding="utf-8")
     mock = Mock()
-    monkeypatch.setattr(runner, "subprocess", Mock(run=mock, TimeoutExpired=subprocess.TimeoutExpired))
+    monkeypatch.setattr(WorkerPool, "grade", mock)
     return mock
 
 
-@pytest.mark.parametrize("failure", [TIMEOUT, CRASH, BlockingIOError()])
-def test_aborted_session_is_retried_after_the_others(
-    failure: object, run: Mock, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_aborted_session_is_retried_after_the_others(run: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "MAX_WORKERS", 1)
-    run.side_effect = [failure, SUCCESS, SUCCESS]
+    run.side_effect = [TIMEOUT, SOLVED, SOLVED]
     submissions = [LearnerSubmission(name, sessions=[SubmittedSession(name, name)]) for name in "ab"]
-    submissions[1].is_on_roster = False
-    learners = runner.grade_class(submissions, runner.GradingOptions(1), (), Mock())
-    assert [call.kwargs["input"] for call in run.call_args_list] == [b"a", b"b", b"a"]
+    learners = runner.grade_class(submissions, GradingOptions(), Mock())
+    assert [call.args[0] for call in run.call_args_list] == ["a", "b", "a"]
     rows = format_gradebook(learners, {TASK: 100}).splitlines()[1:]
-    assert rows == ["a,100,100,100,,,", "b,100,100,100,,,not on the roster"]
+    assert rows == ["a,100,100,100,,,", "b,100,100,100,,,"]
 
 
 @pytest.mark.parametrize(
@@ -58,7 +52,7 @@ def test_aborted_session_is_retried_after_the_others(
         ([PARTIAL], TASK, GradeStatus.REJECTED, ["50", "50"]),
         ([SOLVED], TASK, GradeStatus.ABORTED, ["100", "100"]),
         ([], TASK, GradeStatus.REJECTED, ["", ""]),
-        ([], TASK, GradeStatus.UNANSWERED, ["", "0"]),
+        ([], TASK, GradeStatus.UNANSWERED, ["", ""]),
     ],
 )
 def test_points_and_total_are_blank_only_if_unknown(
@@ -70,7 +64,7 @@ def test_points_and_total_are_blank_only_if_unknown(
 
 @pytest.mark.slow
 def test_timeout_is_blank_in_every_output(run: Mock, capsys: pytest.CaptureFixture[str]) -> None:
-    run.side_effect = TIMEOUT
+    run.return_value = TIMEOUT
     remark = "ann.jsonl: grading did not finish within 200 s"
     assert main(["grade", "ann.jsonl", "--lang", "en", "-o", "grades.csv"]) == 2
     assert f"left blank ({remark})" in capsys.readouterr().err
@@ -85,6 +79,6 @@ def test_timeout_is_blank_in_every_output(run: Mock, capsys: pytest.CaptureFixtu
 
 @pytest.mark.slow
 def test_feedback_keeps_points_if_its_translation_times_out(run: Mock) -> None:
-    run.side_effect = [SUCCESS, TIMEOUT, TIMEOUT]
+    run.side_effect = [SOLVED, TIMEOUT, TIMEOUT]
     assert main(["grade", "ann.jsonl", "--lang", "en", "-o", "grades.csv"]) == 0
     assert "100 of 100" in Path("grades-feedback/ann.html").read_text("utf-8")

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from hasim.cli import main
-from hasim.course.grading import runner
 from hasim.course.grading.autograde import SessionGrade, grade_session
 from hasim.course.grading.gradebook import LearnerGrades, format_gradebook
 from hasim.course.grading.submitted_files import read_exercise_name
+from hasim.course.grading.workers import WorkerPool
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 
 pytestmark = pytest.mark.slow
@@ -27,11 +27,11 @@ EXAM, LESSON, BLANK = dump_notebook("exam/build"), dump_notebook("failover/bring
 
 @pytest.fixture(autouse=True)
 def _pass_every_session(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def grade(data: bytes, _: object) -> SessionGrade:
-        return SessionGrade("", read_exercise_name(data.decode()) or "", done=True, points=100)
+    def grade(_: object, text: str) -> SessionGrade:
+        return SessionGrade("", read_exercise_name(text) or "", done=True, points=100)
 
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(runner, "_grade_in_subprocess", grade)
+    monkeypatch.setattr(WorkerPool, "grade", grade)
 
 
 def write_class(files: dict[str, str]) -> None:
@@ -53,7 +53,7 @@ def test_exactly_the_uncounted_files_are_listed(path: str, capsys: pytest.Captur
     }
     quiet = {"ann/exam.ipynb": EXAM, "ann/lesson.ipynb": LESSON, "di.ipynb": EXAM, ".DS_Store": "", "ann/.DS_Store": ""}
     write_class(uncounted | quiet)
-    assert main(["grade", path, "--exam", "7", "--lang", "en"]) == 0
+    assert main(["grade", path, "--exam", "7", "--lang", "en"]) == 2  # The hidden notebook has no owner.
     errors = capsys.readouterr().err
     assert [name for name in uncounted | quiet if Path(name).name in errors] == list(uncounted)
 
@@ -64,14 +64,12 @@ def test_exactly_the_uncounted_files_are_listed(path: str, capsys: pytest.Captur
     [
         {"lesson_1_20231236_lee.ipynb": LESSON, "lesson_1_20231237_kim.ipynb": EXAM},
         {"week.ipynb.lee.ipynb": LESSON, "week.ipynb.kim.ipynb": EXAM},
-        {"Ann Lee.ipynb": LESSON, "annlee.ipynb": EXAM},
         {"group/lee.ipynb": LESSON, "group/kim.ipynb": LESSON},
     ],
 )
 def test_merged_files_are_named(path: str, files: dict[str, str], capsys: pytest.CaptureFixture[str]) -> None:
     write_class(files | {"di.ipynb": EXAM})
-    Path("roster.txt").write_text("Ann Lee\nDi\n", encoding="utf-8")
-    main(["grade", path, "--roster", "roster.txt", "--lang", "en"])
+    main(["grade", path, "--lang", "en"])
     output = capsys.readouterr()
     notice = "counted as the work of one learner: " + ", ".join(sorted(Path(name).name for name in files))
     assert notice in output.out
@@ -91,20 +89,10 @@ def test_expected_files_cause_no_notice(capsys: pytest.CaptureFixture[str]) -> N
 
 def test_untouched_lesson_folder_is_named_instead_of_its_files(capsys: pytest.CaptureFixture[str]) -> None:
     write_class({"ann/hasim-lessons/a.ipynb": LESSON, "bo/hasim-lessons/b.ipynb": BLANK})
-    assert main(["grade", "class/*/hasim-lessons", "--lang", "en"]) == 2
+    assert main(["grade", "class/*/hasim-lessons", "--lang", "en"]) == 0
     errors = capsys.readouterr().err
-    assert "bo: the total is left blank (no homework in hasim-lessons)" in errors
+    assert "bo: no homework in hasim-lessons" in errors
     assert "b.ipynb" not in errors
-
-
-@pytest.mark.parametrize(("other", "status", "total"), [("bo/work.ipynb", 2, ""), ("notes.txt", 0, "0")])
-def test_submission_that_a_pattern_omits_is_not_zero(
-    other: str, status: int, total: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    write_class({"ann.ipynb": LESSON, "cy.ipynb": LESSON, other: LESSON})
-    Path("roster.txt").write_text("ann\nbo\ncy\n", encoding="utf-8")
-    assert main(["grade", "class/*.ipynb", "--roster", "roster.txt", "--lang", "en"]) == status
-    assert [row["total"] for row in csv.DictReader(capsys.readouterr().out.splitlines())] == ["100", total, "100"]
 
 
 def grade_files(files: dict[str, str], capsys: pytest.CaptureFixture[str], *options: str) -> tuple[int, str, list[str]]:
@@ -130,7 +118,7 @@ def test_homework_changes_nothing_in_the_gradebook_of_the_exam(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # A row without points would list the progress in the lessons.
-    monkeypatch.setattr(runner, "_grade_in_subprocess", lambda data, options: SessionGrade("", "exam/build"))
+    monkeypatch.setattr(WorkerPool, "grade", lambda pool, text: SessionGrade("", "exam/build"))
     record = NotebookRecord(answers={"done:01-failover:kill-2": True})
     steps = json.dumps({"cells": [], "metadata": {METADATA_KEY: record.to_json()}})
     homework = {"ann/a.ipynb": LESSON, "ann/a-2.ipynb": LESSON, "ann/b.ipynb": steps, "ann/07-quorum.ipynb": BLANK}
@@ -140,7 +128,7 @@ def test_homework_changes_nothing_in_the_gradebook_of_the_exam(
 
 def test_lesson_submitted_instead_of_exam_is_not_zero(capsys: pytest.CaptureFixture[str]) -> None:
     write_class({"ann.ipynb": LESSON})
-    assert main(["grade", "class", "--exam", "7", "--lang", "en"]) == 2
+    assert main(["grade", "class", "--exam", "7", "--lang", "en"]) == 0
     (row,) = csv.DictReader(capsys.readouterr().out.splitlines())
     assert (row["total"], row["remarks"]) == ("", "no exam tasks in ann.ipynb")
 
@@ -149,7 +137,7 @@ def test_lesson_submitted_instead_of_exam_is_not_zero(capsys: pytest.CaptureFixt
 def test_hand_in_without_homework_is_not_zero(exercise: str, capsys: pytest.CaptureFixture[str]) -> None:
     status, gradebook, _ = grade_files({"ann.ipynb": dump_notebook(exercise), "bo.ipynb": LESSON}, capsys)
     rows = [(row["total"], row["remarks"]) for row in csv.DictReader(gradebook.splitlines())]
-    assert (status, rows) == (2, [("", "no homework in ann.ipynb"), ("100", ""), ("0", "nothing submitted")])
+    assert (status, rows) == (0, [("", "no homework in ann.ipynb"), ("100", ""), ("", "no hand-in found")])
 
 
 def test_short_test_has_columns_but_is_not_in_the_total(capsys: pytest.CaptureFixture[str]) -> None:
@@ -159,7 +147,10 @@ def test_short_test_has_columns_but_is_not_in_the_total(capsys: pytest.CaptureFi
     assert [row[column] for column in ("before/limit", "after/limit", "total", "out of")] == ["100"] * 4
     feedback, report = Path("grades-feedback/ann.html").read_text("utf-8"), Path("grades.html").read_text("utf-8")
     assert "Total points: 100 of 100" in feedback
-    assert feedback.count("not part of the total") == report.count("not part of the total") == 2
+    assert feedback.count("not part of the total") == 2
+    homework, short_test = report.split("Short test (not part of the total)")
+    assert ("failover/bring-back" in homework, "before/limit" in homework) == (True, False)
+    assert (short_test.count("1 of 1"), "failover/bring-back" in short_test) == (2, False)
 
 
 def test_feedback_on_the_short_test_alone_reports_no_missing_total(capsys: pytest.CaptureFixture[str]) -> None:
@@ -170,20 +161,26 @@ def test_feedback_on_the_short_test_alone_reports_no_missing_total(capsys: pytes
 def test_feedback_of_an_absent_learner_names_no_other_file(capsys: pytest.CaptureFixture[str]) -> None:
     Path("roster.txt").write_text("Cy\n", encoding="utf-8")
     _, _, notices = grade_files({"stranger.ipynb": LESSON}, capsys, "--roster", "roster.txt", "-o", "grades.csv")
-    assert "hasim: stranger: not on the roster" in notices
+    assert "stranger.ipynb: not counted" in notices[0]
     feedback = Path("grades-feedback/Cy.html").read_text("utf-8")
     assert "no total yet" in feedback
     assert "stranger" not in feedback
 
 
 @pytest.mark.parametrize(
-    ("practice_inputs", "exam_inputs", "cells"),
-    [(1, None, ["100", "", ""]), (1, 0, ["100", "", ""]), (1, 1, ["100", "0", "100"]), (0, None, ["100", "", "100"])],
+    ("number", "practice_inputs", "exam_inputs", "cells"),
+    [
+        (2, 1, None, ["100", "", ""]),
+        (2, 1, 0, ["100", "", ""]),
+        (2, 1, 1, ["100", "0", "100"]),
+        (2, 0, None, ["100", "", "100"]),
+        (1, 1, None, ["100", "", "100"]),  # A slip under the practice number.
+    ],
 )
 def test_total_is_blank_if_a_task_has_work_only_in_another_exam(
-    practice_inputs: int, exam_inputs: int | None, cells: list[str]
+    number: int, practice_inputs: int, exam_inputs: int | None, cells: list[str]
 ) -> None:
-    header = json.dumps({"hasim": 1, "exercise": "exam/protect", "exam": 1}) + "\n"
+    header = json.dumps({"hasim": 1, "exercise": "exam/protect", "exam": number}) + "\n"
     practice = grade_session("", header + '{"at": "node1", "run": "true"}\n' * practice_inputs, exam=4711)
     grades = [SessionGrade("", "exam/build", done=True, points=100, inputs=9), practice]
     if exam_inputs is not None:

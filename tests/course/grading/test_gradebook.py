@@ -56,15 +56,15 @@ def test_remaining_misconception_is_listed() -> None:
 
 
 def test_learner_without_submission_has_row() -> None:
-    assert format_rows(LearnerGrades("jiro", (), ("nothing submitted",)))[1] == [
+    assert format_rows(LearnerGrades("jiro", (), ("no hand-in found",)))[1] == [
         "jiro",
         "",
         "",
-        "0",
+        "",
         "150",
         "",
         "",
-        "nothing submitted",
+        "no hand-in found",
     ]
 
 

@@ -1,4 +1,4 @@
-"""Property test: in any class, each total is the learner's true points, or is blank with a warning that names them."""
+"""Property test: in any class, each total is the learner's true points, or is blank, or the run exits with 2."""
 
 import csv
 import json
@@ -14,19 +14,37 @@ from zipfile import ZipFile
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from openpyxl import Workbook
 
 from hasim.cli import main
-from hasim.course.grading import runner
 from hasim.course.grading.autograde import SessionGrade
+from hasim.course.grading.workers import WorkerPool
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from tests.support.cib_strategies import make_settings
 
 pytestmark = pytest.mark.slow
 
-NAMES = [("Hanako", "Yamada"), ("Taro", "Sato"), ("Ann", "Lee"), ("Bo", "Kim"), ("花子", "鈴木")]
-HOMEWORK, EXAM, SHORT_TEST = "scores/home", "exam/build", "before/limit"
-OTHER_FILE = "essay.html"
-PACKAGINGS = ["notebook", "download", "folder", "workspace", "html"]
+NAMES = [("Ann", "Lee"), ("Bo", "Kim"), ("Ann Marie", "Lee"), ("花子", "鈴木"), ("José", "O'Neil")]
+LESSONS = {"scores/home": "05-scores-and-constraints", "failover/bring-back": "01-failover", "exam/build": "23-exam"}
+ASSIGNMENTS = {"": ["scores/home", "failover/bring-back"], "--lessons 5": ["scores/home"], "--exam 7": ["exam/build"]}
+LAYOUTS = {
+    "folder": "{name}/{file}",
+    "moodle": "{name}_{id}_assignsubmission_file/{file}",
+    "canvas": "{squeezed}_{id}_9001_{file}",
+    "pattern": "{login}/hasim-lessons/en/{file}",
+    "blackboard": "Week 2_{login}_attempt_2027-03-09-08-15-42_{file}",
+    "brightspace": "5512-880 - {name} - Mar 9, 2027 815 AM/{file}",
+}
+NEED_ROSTER = ("blackboard", "brightspace")
+ROSTERS = {
+    "list": ([], ["{name}"]),
+    "table": (["name", "id", "login"], ["{name}", "{id}", "{login}"]),
+    "split": (["Name", "Vorname", "E-Mail"], ["{family}", "{given}", "{login}@example.org"]),
+    "unknown": (["Etunimi", "Sukunimi", "Tunnus"], ["{given}", "{family}", "{login}"]),
+    "japanese": (["学生番号", "氏名"], ["{login}", "{family}　{given}"]),
+    "moodle": (["Identifier", "Full name", "Grade", "Maximum grade"], ["Participant {id}", "{name}", "", "10.00"]),
+    "canvas": (["Student", "ID", "SIS Login ID", "Section"], ["{family}, {given}", "{id}", "{login}", "A"]),
+}
 
 
 @dataclass(frozen=True)
@@ -34,28 +52,29 @@ class Learner:
     """What a learner has done, and how it was handed in. `points` has the true points by exercise."""
 
     number: int
+    name: tuple[str, str]
     points: dict[str, int]
     packaging: str
-    is_family_name_first: bool
+    route: str
 
-    @property
-    def roster_name(self) -> str:
-        return " ".join(NAMES[self.number])
-
-    @property
-    def own_name(self) -> str:
-        """The name on the learner's files."""
-        words = NAMES[self.number]
-        return " ".join(reversed(words) if self.is_family_name_first else words)
+    def fill(self, template: str, file: str = "") -> str:
+        given, family = self.name
+        name = "Group A" if self.route == "group" and file else f"{given} {family}"
+        squeezed = "groupa" if name == "Group A" else "".join(filter(str.isalpha, family + given)).lower()
+        # A group's file has the number of the first learner.
+        number = 0 if name == "Group A" else self.number
+        login = "groupa" if name == "Group A" else f"s{self.number}x"
+        fields = {"given": given, "family": family, "name": name, "squeezed": squeezed, "login": login}
+        return template.format(**fields, id=101 + number, file=file)
 
 
 @st.composite
-def draw_class(draw: st.DrawFn) -> list[Learner]:
-    work = st.dictionaries(st.sampled_from([HOMEWORK, EXAM, SHORT_TEST]), st.sampled_from([0, 20, 100]))
-    return [
-        Learner(number, draw(work), draw(st.sampled_from(PACKAGINGS)), draw(st.booleans()))
-        for number in range(draw(st.integers(1, len(NAMES))))
-    ]
+def draw_class(draw: st.DrawFn, *, has_roster: bool) -> list[Learner]:
+    names = draw(st.lists(st.sampled_from(NAMES), min_size=2, max_size=4, unique=not has_roster or draw(st.booleans())))
+    work = st.dictionaries(st.sampled_from(list(LESSONS)), st.sampled_from([0, 20, 100]))
+    packagings = st.sampled_from(["lessons", "notebook", "download"])
+    routes = st.sampled_from(["on time"] * 6 + ["late", "partly late"] + ["group", "unnamed"] * has_roster)
+    return [Learner(number, name, draw(work), draw(packagings), draw(routes)) for number, name in enumerate(names)]
 
 
 def dump_notebook(points: dict[str, int]) -> bytes:
@@ -63,105 +82,140 @@ def dump_notebook(points: dict[str, int]) -> bytes:
     return json.dumps({"cells": [], "metadata": {METADATA_KEY: NotebookRecord(sessions).to_json()}}).encode()
 
 
-def read_points(data: bytes, _: object) -> SessionGrade:
-    header = json.loads(data)
-    return SessionGrade("", header["exercise"], points=header["points"])
+def read_points(_: object, text: str) -> SessionGrade:
+    header = json.loads(text)
+    return SessionGrade("", header["exercise"], points=header["points"], inputs=1)
 
 
 def package_work(learner: Learner) -> dict[str, bytes]:
-    """Return the files that a learner hands in, by their paths."""
-    notebooks = {f"{Path(name).name}.ipynb": dump_notebook({name: each}) for name, each in learner.points.items()}
-    if not notebooks or learner.packaging == "folder":
+    """Return the files that a learner hands in, by name."""
+    notebooks = {f"{LESSONS[name]}.ipynb": dump_notebook({name: each}) for name, each in learner.points.items()}
+    if not notebooks or learner.packaging == "lessons":
         return notebooks
     if learner.packaging == "notebook":
         return {"work.ipynb": dump_notebook(learner.points)}
-    if learner.packaging == "html":
-        return {OTHER_FILE: b""}
-    lessons = {f"hasim-lessons/en/{name}": data for name, data in notebooks.items()}
-    if learner.packaging == "workspace":
-        return lessons
     buffer = BytesIO()
     with ZipFile(buffer, "w") as archive:
-        for name, data in lessons.items():
-            archive.writestr(name, data)
+        for name, data in notebooks.items():
+            archive.writestr(f"hasim-lessons/en/{name}", data)
     return {"hasim-lessons.zip": buffer.getvalue()}
 
 
-def place_file(layout: str, learner: Learner, path: Path, *, is_only: bool) -> Path:
-    """Return where the instructor finds one of a learner's files."""
-    name, lms_id = learner.own_name, 101 + learner.number
-    if layout == "canvas":
-        return Path(f"{name.replace(' ', '').lower()}_{lms_id}_9001_{path.name}")
-    if layout == "moodle":
-        return Path(f"{name}_{lms_id}_assignsubmission_file", path.name)
-    if layout == "folder" and is_only:
-        return Path(name + path.suffix)
-    return name / path
-
-
-def write_class(layout: str, learners: list[Learner]) -> str:
-    """Write the work of a class, and return the argument for ``hasim grade``."""
-    Path("class").mkdir()
+def write_class(layout: str, learners: list[Learner], wrappers: str, *, is_zipped: bool, allow_late: bool) -> list[str]:
+    """Write the work of a class, and return the paths for ``hasim grade``."""
+    Path("class", wrappers).mkdir(parents=True)
     for learner in learners:
-        files = package_work(learner)
-        for name, data in files.items():
-            path = "class" / place_file(layout, learner, Path(name), is_only=len(files) == 1)
+        for index, (name, data) in enumerate(package_work(learner).items()):
+            path = Path("class", wrappers, learner.fill(LAYOUTS[layout], name))
+            if allow_late and (learner.route == "late" or (learner.route == "partly late" and index == 0)):
+                path = Path("late", learner.fill("{name}/{file}", name))
+            elif learner.route == "unnamed" and index == 0:
+                path = Path("late", name)
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(data)
-        if layout == "pattern":  # Every account has a home directory with hidden files.
-            Path("class", learner.own_name, "Desktop").mkdir(parents=True)
-            Path("class", learner.own_name, ".bashrc").touch()
-        elif layout == "folder" and not files:
-            Path("class", learner.own_name).mkdir()
-    if layout in ("moodle", "canvas"):
-        return shutil.make_archive("class", "zip", "class")
-    return "class/*/hasim-lessons" if layout == "pattern" else "class"
+    late = ["late"] if Path("late").exists() else []
+    if layout == "pattern":
+        return [str(path) for path in Path("class", wrappers).glob("*/hasim-lessons")] + late or ["class"]
+    return [shutil.make_archive("class", "zip", "class") if is_zipped else "class", *late]
 
 
-def grade(*arguments: str) -> tuple[int, dict[str, dict[str, str]], str]:
-    """Return the exit status, the rows by learner, and the messages."""
-    with redirect_stdout(StringIO()), redirect_stderr(StringIO()) as messages:
+def write_roster(kind: str, learners: list[Learner], saving: str) -> str:
+    heading, cells = ROSTERS[kind]
+    title = [["Linux HA 2027"], []] if heading and saving != "plain" else []
+    rows = [*title, heading, *([learner.fill(cell) for cell in cells] for learner in learners)]
+    if saving == "xlsx":
+        book = Workbook()
+        for row in rows:
+            book.active.append(row)
+        book.save("roster.xlsx")
+        return "roster.xlsx"
+    with open("roster.csv", "w", encoding="utf-8" if saving == "plain" else "utf-16", newline="") as file:
+        csv.writer(file, delimiter="," if saving == "plain" else saving).writerows(rows)
+    return "roster.csv"
+
+
+def grade(*arguments: str) -> tuple[int, list[dict[str, str]]]:
+    """Return the exit status and the rows."""
+    with redirect_stdout(StringIO()), redirect_stderr(StringIO()), patch.object(WorkerPool, "grade", read_points):
         status = main(["grade", *arguments, "--lang", "en", "-o", "grades.txt"])
     lines = Path("grades.txt").read_text("utf-8-sig").splitlines() if Path("grades.txt").exists() else []
-    return status, {row["learner"]: row for row in csv.DictReader(lines)}, messages.getvalue()
+    return status, list(csv.DictReader(lines))
 
 
-@pytest.mark.parametrize("layout", ["folder", "pattern", "moodle", "canvas"])
-@make_settings(200)
-@given(learners=draw_class(), has_roster=st.booleans(), is_exam=st.booleans())
-def test_total_is_true_or_blank_with_a_warning(
-    layout: str, learners: list[Learner], has_roster: bool, is_exam: bool
+def format_true_total(learner: Learner, assignment: str) -> str:
+    points = [learner.points[task] for task in ASSIGNMENTS[assignment] if task in learner.points]
+    return str(sum(points)) if points else ""
+
+
+CHOICES = {
+    "wrappers": st.sampled_from(["", "week 2", "week 2/handed in", "a/b/c"]),
+    "is_zipped": st.booleans(),
+    "assignment": st.sampled_from(list(ASSIGNMENTS)),
+}
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+@make_settings(100)
+@given(
+    learners=draw_class(has_roster=True),
+    kind=st.sampled_from(list(ROSTERS)),
+    saving=st.sampled_from(["plain", ";", "\t", "xlsx"]),
+    **CHOICES,
+)
+def test_with_a_roster_each_total_is_true_or_the_run_fails(
+    layout: str, learners: list[Learner], kind: str, saving: str, wrappers: str, is_zipped: bool, assignment: str
 ) -> None:
-    with TemporaryDirectory() as folder, chdir(folder), patch.object(runner, "_grade_in_subprocess", read_points):
-        arguments = [write_class(layout, learners)]
-        if has_roster:
-            Path("roster.txt").write_text("\n".join(each.roster_name for each in learners), encoding="utf-8")
-            arguments += ["--roster", "roster.txt"]
-        status, rows, messages = grade(*arguments, *(["--exam", "7"] if is_exam else []))
-    if not rows:
-        assert status == 66  # There was nothing to read, and the instructor is told so.
+    with TemporaryDirectory() as folder, chdir(folder):
+        paths = write_class(layout, learners, wrappers, is_zipped=is_zipped, allow_late=True)
+        status, rows = grade(*paths, "--roster", write_roster(kind, learners, saving), *assignment.split())
+    assert len(rows) == len(learners)
+    if status == 0:
+        assert [row["total"] for row in rows] == [format_true_total(learner, assignment) for learner in learners]
         return
-    assert (status == 2) == any(row["total"] == "" for row in rows.values())
+    # A failure needs a reason. Otherwise, failing every run would pass this test.
+    has_namesakes = len({learner.name for learner in learners}) < len(learners)
+    has_unnamed_file = any(learner.points and learner.route in ("group", "unnamed") for learner in learners)
+    lacks_logins = "{login}" in LAYOUTS[layout] and kind in ("list", "moodle")
+    assert (status, has_namesakes or has_unnamed_file or lacks_logins) == (2, True)
 
-    task = EXAM if is_exam else HOMEWORK
-    is_tidy = not any(each.is_family_name_first or each.packaging == "html" for each in learners)
-    for learner in learners:
-        name = learner.roster_name if has_roster else learner.own_name
-        if layout == "canvas" and not has_roster:
-            name = name.replace(" ", "").lower()
-        if name not in rows:
-            assert not has_roster
-            assert not learner.points or f"{name}.html" in messages
-            continue
-        row = rows[name]
-        assert row["out of"] in (("400",) if is_exam else ("0", "100"))
-        if row["total"] == "":
-            assert f"{name}: the total is left blank" in messages
-            # A blank needs a reason. Otherwise, leaving every total blank would pass this test.
-            is_read = layout != "pattern" or learner.packaging == "workspace"
-            is_misplaced = learner.points and not (is_read and task in learner.points)
-            assert is_misplaced or not is_tidy
-        else:
-            assert row["total"] == str(learner.points.get(task, 0))
-            assert task in learner.points or not learner.points, "a learner who has handed in something has 0"
-            assert (row["remarks"] == "nothing submitted") == (not learner.points)
+
+@pytest.mark.parametrize("layout", [layout for layout in LAYOUTS if layout not in NEED_ROSTER])
+@make_settings(100)
+@given(learners=draw_class(has_roster=False), **CHOICES)
+def test_without_a_roster_each_learner_has_a_row_with_the_true_total(
+    layout: str, learners: list[Learner], wrappers: str, is_zipped: bool, assignment: str
+) -> None:
+    present = [learner for learner in learners if learner.points]
+    is_on_time = any(learner.route == "on time" for learner in present)
+    with TemporaryDirectory() as folder, chdir(folder):
+        # Only Moodle names a learner as the late folder does.
+        allow_late = layout == "moodle" and is_on_time
+        paths = write_class(layout, learners, wrappers, is_zipped=is_zipped, allow_late=allow_late)
+        status, rows = grade(*paths, *assignment.split())
+    if len(present) < 2:  # One learner's folder cannot be told from a wrapping folder.
+        assert [row["total"] for row in rows if row["total"]] == [
+            total for learner in present if (total := format_true_total(learner, assignment))
+        ]
+        return
+    label = {"canvas": "{squeezed}", "pattern": "{login}"}.get(layout, "{name}")
+    expected = {learner.fill(label): format_true_total(learner, assignment) for learner in present}
+    assert (status, {row["learner"]: row["total"] for row in rows}) == (0, expected)
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("lesson_1_2023_lee.ipynb", "lesson_1_2024_kim.ipynb"),
+        ("section A/lee/01-failover.ipynb", "section A/kim/01-failover.ipynb"),
+    ],
+)
+def test_different_attempts_that_only_names_have_joined_get_no_total(names: tuple[str, str], tmp_path: Path) -> None:
+    (tmp_path / "class" / "other").mkdir(parents=True)
+    for name in names:
+        session = json.dumps({"hasim": 1, "exercise": "scores/home", "points": 20, "answer": name})
+        path = tmp_path / "class" / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(json.dumps({"cells": [], "metadata": {METADATA_KEY: NotebookRecord({"": session}).to_json()}}))
+    with chdir(tmp_path):
+        status, rows = grade("class")
+    assert (status, [row["total"] for row in rows]) == (2, ["", ""])

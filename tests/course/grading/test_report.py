@@ -7,11 +7,11 @@ import pytest
 
 from hasim.cli import main
 from hasim.course import get_exercise, grade_submissions, load_task
+from hasim.course.grading.assignment import GradingOptions
 from hasim.course.grading.autograde import SessionGrade
 from hasim.course.grading.feedback_pages import name_pages
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.report import ClassReport
-from hasim.course.grading.runner import GradingOptions
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
 from hasim.replay.files.autosave_journal import ATTEMPT_KEY
 
@@ -78,7 +78,7 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
 def test_misconception_is_not_blamed_for_every_unmet_goal(unmet: tuple[int, ...], expected: list[str]) -> None:
     goals = tuple((number, f"goal {number}") for number in unmet)
     grade = SessionGrade("ann", "exam/build", misconception="no-threshold", unmet_goals=goals, actions=("ls",))
-    report = ClassReport([LearnerGrades("ann", (grade,))], GradingOptions(7), ["exam/build"])
+    report = ClassReport([LearnerGrades("ann", (grade,))], GradingOptions(7))
     assert report.unmet_goals()["misconception"].tolist() == expected
 
 
@@ -91,7 +91,7 @@ def test_submission_cannot_inject_into_or_inflate_page(tmp_path: Path, lang: str
         for index in range(2000)
     }
     submit(tmp_path / "class" / "eve.ipynb", [], answers | {"predict:damaged": 7})
-    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv"), "--lang", lang]) == 2
+    assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv"), "--lang", lang]) == 0
     page = (tmp_path / "grades.html").read_text(encoding="utf-8")
     assert "&lt;script" in page
     assert "<script" not in page

@@ -1,4 +1,4 @@
-"""Reading notebooks and zip archives, including hostile ones, and matching them to a roster."""
+"""Reading notebooks and zip archives, including hostile ones."""
 
 import csv
 import json
@@ -14,7 +14,6 @@ import pytest
 from hasim.cli import main
 from hasim.course import get_exercise
 from hasim.course.grading import submitted_files
-from hasim.course.grading.roster import RosterEntry, apply_roster, parse_roster
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
@@ -43,7 +42,7 @@ def build_zip(entries: dict[str | ZipInfo, str | bytes], method: int = ZIP_DEFLA
 
 def read_class(folder: Path, entries: dict[str | ZipInfo, str | bytes]) -> dict[str, LearnerSubmission]:
     (folder / "all.zip").write_bytes(build_zip(entries))
-    return {submission.learner: submission for submission in find_submissions([str(folder / "all.zip")])}
+    return {submission.learner: submission for submission in find_submissions([str(folder / "all.zip")]).submissions}
 
 
 @pytest.mark.parametrize(
@@ -79,23 +78,26 @@ def test_archive_entries_are_assigned_to_learners(tmp_path: Path, names: list[st
         ("林 翔", "utf-8"),
     ],
 )
+@pytest.mark.filterwarnings("ignore:the file names in all.zip. read as")
 def test_undeclared_encoding_of_entry_names_is_detected(tmp_path: Path, name: str, encoding: str) -> None:
     placeholder = "#" * len(name.encode(encoding))
     data = build_zip({f"{placeholder}_11_assignsubmission_file/a.ipynb": ""})
     (tmp_path / "all.zip").write_bytes(data.replace(placeholder.encode(), name.encode(encoding)))
-    assert [submission.learner for submission in find_submissions([str(tmp_path / "all.zip")])] == [name]
+    assert [submission.learner for submission in find_submissions([str(tmp_path / "all.zip")]).submissions] == [name]
 
 
 def test_downloads_of_several_assignments_are_merged(tmp_path: Path) -> None:
     for number in (1, 2):
         (tmp_path / f"{number}.zip").write_bytes(build_zip({f"Bo_{number}_assignsubmission_file/a.ipynb": NOTEBOOK}))
-    assert [(item.learner, len(item.sessions)) for item in find_submissions([str(tmp_path / "*.zip")])] == [("Bo", 2)]
+    assert [(item.learner, len(item.sessions)) for item in find_submissions([str(tmp_path / "*.zip")]).submissions] == [
+        ("Bo", 2)
+    ]
 
 
 def test_archive_of_one_learner_cannot_add_work_to_another(tmp_path: Path) -> None:
     (tmp_path / "ann.zip").write_bytes(build_zip({"bo_1_assignsubmission_file/a.ipynb": NOTEBOOK}))
     (tmp_path / "bo.zip").write_bytes(build_zip({"a.ipynb": NOTEBOOK}))
-    assert [len(item.sessions) for item in find_submissions([str(tmp_path / "*.zip")])] == [1, 1]
+    assert [len(item.sessions) for item in find_submissions([str(tmp_path / "*.zip")]).submissions] == [1, 1]
 
 
 def test_hostile_entries_are_reported_and_others_are_read(tmp_path: Path) -> None:
@@ -158,52 +160,10 @@ def test_link_to_work_of_classmate_is_reported(tmp_path: Path, link: str, patter
     (tmp_path / "ann/hasim-lessons/en/a.ipynb").write_text(NOTEBOOK)
     (tmp_path / "bo" / link).parent.mkdir(parents=True)
     (tmp_path / "bo" / link).symlink_to(tmp_path / "ann" / link)
-    ann, bo = find_submissions([str(tmp_path / pattern)])
+    ann, bo = find_submissions([str(tmp_path / pattern)]).submissions
     assert (len(ann.sessions), bo.sessions) == (1, [])
     reason = translate("grade.link", "en")
     assert bo.remarks == [f"{Path(link).name}: {reason}"]
-
-
-@pytest.mark.parametrize(
-    ("text", "expected"),
-    [
-        ("Lee, Ann\n\nBo\n", [("Lee, Ann", ""), ("Bo", "")]),
-        ("Identifier,Full name,Status\nParticipant 11,Ann Lee,Submitted\n", [("Ann Lee", "11")]),
-        ('Student,ID,Section\n    Points Possible,,\n"Lee, Ann",11,A\n', [("Lee, Ann", "11")]),
-        ("name;id\nLee, Ann;1\n;\n", [("Lee, Ann", "1")]),
-        ('sep=;\n"name";"Points, total"\n"Bo";1,5\n', [("Bo", "")]),
-        ("id\tname\n\tLee, Ann\n2\tBo\n", [("Lee, Ann", ""), ("Bo", "2")]),
-        ('id, name\n1, "Lee, Ann"\n', [("Lee, Ann", "1")]),
-        ("name|id\nBo|2\n", [("Bo", "2")]),
-        ("name\nLee, Ann\n", [("Lee, Ann", "")]),
-        ('"Lee,Ann"\nBo;\n', [("Lee,Ann", ""), ("Bo", "")]),
-        ("学籍番号,氏名\ns1,山田 花子\n", [("山田 花子", "s1")]),
-    ],
-)
-def test_roster_formats_are_parsed(text: str, expected: list[tuple[str, str]]) -> None:
-    assert parse_roster(text) == [RosterEntry(*entry) for entry in expected]
-
-
-@pytest.mark.parametrize(
-    "text", ["", "name\n", "first,last,email\nAnn,Lee,a\n", "Bo;2", "Bo\tb", "Bo, 2", "nom,code", "Class A\nname;id"]
-)
-def test_roster_without_names_is_rejected(text: str) -> None:
-    with pytest.raises(ValueError, match="one name per line"):
-        parse_roster(text)
-
-
-def test_roster_matches_by_name_and_then_by_id() -> None:
-    roster = parse_roster('name,id\n"Lee, Ann",1\nBo,2\nBo,3\nCy,s4\nDi,5\n')
-    found = [("leeann", "5"), ("Bo (3)", "3"), ("s4", ""), ("Bo", "")]
-    submissions = [LearnerSubmission(name, lms_id, unused=[name]) for name, lms_id in found]
-    assert [(item.learner, item.unused, item.is_on_roster) for item in apply_roster(submissions, roster)] == [
-        ("Lee, Ann", ["leeann"], True),
-        ("Bo (2)", [], True),
-        ("Bo (3)", ["Bo (3)"], True),
-        ("Cy", ["s4"], True),
-        ("Di", [], True),
-        ("Bo", ["Bo"], False),
-    ]
 
 
 @pytest.mark.slow
@@ -225,10 +185,10 @@ def test_grade_replays_notebooks_without_executing_or_trusting_them(
     )
     (tmp_path / "roster.csv").write_text("Di\nAnn\nBo\nCy\n")
     command = ["grade", str(tmp_path / "all.zip"), "--roster", str(tmp_path / "roster.csv"), "--lang", "en"]
-    assert main(command) == 2
+    assert main(command) == 0
     _, *rows = csv.reader(capsys.readouterr().out.splitlines())
     assert [(row[0], row[1], row[-1]) for row in rows] == [
-        ("Di", "", "nothing submitted"),
+        ("Di", "", "no hand-in found"),
         ("Ann", "100", ""),
         ("Bo", "0", ""),
         ("Cy", "", "no saved exercises in cy.ipynb"),

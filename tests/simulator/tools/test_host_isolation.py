@@ -16,6 +16,7 @@ HOST_MODULES = {
     *("__main__.py", "host_files.py", "course/grading/runner.py", "course/grading/submissions.py"),
     *("course/lessons/notebooks.py", "course/learner/spaced_repetition.py"),
     *("export/templating.py", "i18n/catalog.py"),
+    *("course/grading/entries.py", "course/grading/layouts.py", "course/grading/workers.py"),
     "course/grading/exercise_file.py",  # Runs the file that the instructor names, never a submission.
     "course/grading/submitted_files.py",  # Reads the folder or archive that the instructor names.
     "course/lessons/checkpoints.py",  # Only builds the paths of the package's own recordings.

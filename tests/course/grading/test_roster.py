@@ -1,0 +1,120 @@
+"""Tests for reading a roster, and for finding the owner of a file in it."""
+
+from pathlib import Path
+
+import pytest
+from openpyxl import Workbook
+
+from hasim.course.grading.owners import OwnerIndex
+from hasim.course.grading.roster import parse_roster, read_roster
+
+ANN_AND_BO = ["Ann Lee", "Bo Kim"]
+
+
+@pytest.mark.parametrize(
+    ("text", "labels"),
+    [
+        ("Lee, Ann\n\nBo\n", ["Lee, Ann", "Bo"]),
+        ("name\nLee, Ann\n", ["Lee, Ann"]),
+        ('"Lee,Ann"\n"Kim,Bo"\n', ["Lee,Ann", "Kim,Bo"]),
+        ("Ann Lee;\nBo Kim;\n", ANN_AND_BO),
+        ("Bo Kim\nBo Kim\n", ["Bo Kim (1)", "Bo Kim (2)"]),
+        ("2027年度 名簿\n氏名\n山田 花子\n", ["山田 花子"]),
+        ("name;id\nLee, Ann;1\n;\n", ["Lee, Ann"]),
+        ('sep=;\n"name";"Points, total"\n"Bo";1,5\n', ["Bo"]),
+        ("id\tname\n\tLee, Ann\n2\tBo\ns3\t\n", ["Lee, Ann", "Bo", "s3"]),
+        ('id, name\n1, "Lee, Ann"\n', ["Lee, Ann"]),
+        ("| name | id |\n|---|---|\n| Ann Lee | 1 |\n| Bo Kim | 2 |\n", ANN_AND_BO),
+        ("Linux HA, spring 2027\n\nname;id\nAnn Lee;s1\nname;id\nBo Kim;s2\n", ANN_AND_BO),
+        ("Ann Lee,s1\nBo Kim,s2\n", ANN_AND_BO),
+        ("Ann,Lee,al@example.org,Student\nBo,Kim,bk@example.org,Student\n", ANN_AND_BO),
+        ("Ann Lee,\nBo Kim,s2\n", ANN_AND_BO),
+        ("No.,First name,Last name,Group\n1,Ann,Lee,Red\n2,Bo,Kim,Blue\n", ANN_AND_BO),
+        ("Name;Vorname;Matrikelnummer\nMüller;Jürgen;1\n", ["Müller Jürgen"]),
+        ("姓,名,学籍番号\n山田,花子,1\n", ["山田 花子"]),
+        ("Kurssi 2027\nEtunimi,Sukunimi,Numero\nAnn,Lee,501\nBo,Kim,502\n", ANN_AND_BO),
+        ("Ryhmä,Opiskelija,Numero\nAamu,Ann Lee,501\nAamu,Bo Kim,502\n", ANN_AND_BO),
+        ("Name,Student ID\nWei Wang,s1\nWei Wang,s2\n", ["Wei Wang (s1)", "Wei Wang (s2)"]),
+        ('Student,ID,Section\n,,\n    Points Possible,,\n"Lee, Ann",11,A\n', ["Lee, Ann"]),
+        ("Identifier,Status\nParticipant 11,Submitted\nParticipant 12,None\n", ["Participant 11", "Participant 12"]),
+    ],
+)
+def test_every_row_becomes_a_learner(text: str, labels: list[str]) -> None:
+    assert [entry.label for entry in parse_roster(text).entries] == labels
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [("", "one name per line"), ("name\n", "one name per line"), ('name,id\n"Ann,1\nBo,2\n', "not a valid CSV")],
+)
+def test_roster_without_clear_rows_is_rejected(text: str, problem: str) -> None:
+    with pytest.raises(ValueError, match=problem):
+        parse_roster(text)
+
+
+def test_what_was_read_is_described(tmp_path: Path) -> None:
+    path = tmp_path / "roster.csv"
+    path.write_bytes("氏名,学生番号,備考\n山田 花子,1,\n佐藤 太郎,2,再履修\n".encode("cp932"))
+    expected = "2 learners, from the columns 氏名 and 学生番号"
+    assert read_roster(str(path)).describe("en").startswith(f"{expected}; read as cp932")
+    assert read_roster(str(path), "cp932").describe("en") == expected
+    for encoding, problem in {"utf-8": "--encoding", "nonsense": "unknown encoding"}.items():
+        with pytest.raises(ValueError, match=problem):
+            read_roster(str(path), encoding)
+
+
+@pytest.mark.slow
+def test_workbook_is_read(tmp_path: Path) -> None:
+    book = Workbook()
+    book.active.append(["Notes on the class"])
+    sheet = book.create_sheet("class")
+    for row in (["Linux HA"], [], ["name", "id"], ["NA", 20231236], ["Bo Kim", None]):
+        sheet.append(row)
+    book.save(tmp_path / "roster.xlsx")
+    entries = read_roster(str(tmp_path / "roster.xlsx")).entries
+    assert [(entry.label, entry.logins) for entry in entries] == [("NA", ("20231236",)), ("Bo Kim", ())]
+    book.copy_worksheet(sheet)
+    book.save(tmp_path / "roster.xlsx")
+    with pytest.raises(ValueError, match="several sheets"):
+        read_roster(str(tmp_path / "roster.xlsx"))
+
+
+CLASS = """\
+Student,ID,SIS Login ID,Group,Week 1 (7)
+"Lee, Ann",101,alee@example.org,team1,103
+"Kim, Bo",102,bkim,team2,102
+"Kim, Bo",103,bkim2,team3,90
+"山田, 花子",20231236,en,team4,91
+"García-O'Neil, José",105,failover,team5,92
+"Lee, Ann Marie",106,amlee,team6,93
+"""
+
+
+@pytest.mark.parametrize(
+    ("path", "owner"),
+    [
+        ("leeann_101_9001_with Bo Kim.ipynb", 0),
+        ("kimbo_LATE_103_9002_01-failover.ipynb", 2),
+        ("garciaoneiljose_105_9002_work.zip", 4),
+        ("leeannmarie_106_9003_work.zip", 5),
+        ("Ann Lee_11_assignsubmission_file/with Bo Kim.ipynb", 0),
+        ("Week 2_bkim2_attempt_2027-03-09-08-15-42_01-failover.ipynb", 2),
+        ("5512-880 - Ann Marie Lee - Mar 9, 2027 815 AM/01-failover.ipynb", 5),
+        ("class/ALEE@example.org/hasim-lessons/en/01-failover.ipynb", 0),
+        ("late/山田　花子.ipynb", 3),
+        ("late/20231236.ipynb", 3),
+        ("102 Bo Kim/work.ipynb", 1),
+        ("Bo Kim/bkim2.ipynb", 2),
+        ("Bo Kim/01-failover.ipynb", None),
+        ("week 102/Bo Kim.ipynb", None),
+        ("Ann Lee and bkim.ipynb", None),
+        ("alee/bkim/01-failover.ipynb", None),
+        ("Joann Lee.ipynb", None),
+        ("team1_101_9001_01-failover.ipynb", None),
+        ("team4_20231236_9001_01-failover.ipynb", None),
+        ("Group A_102_assignsubmission_file/01-failover.ipynb", None),
+        ("101/01-failover.ipynb", None),
+    ],
+)
+def test_owner_is_the_only_learner_whom_the_path_names(path: str, owner: int | None) -> None:
+    assert OwnerIndex(parse_roster(CLASS).entries).find_owner(path.split("/")) == owner
