@@ -43,7 +43,7 @@ from hasim.course.grading.roster import Roster, read_roster
 from hasim.course.grading.runner import grade_class
 from hasim.course.grading.submissions import ClassSubmissions, find_submissions
 from hasim.course.grading.submitted_files import get_file_kind
-from hasim.course.grading.upload import format_upload, is_uploadable
+from hasim.course.grading.upload import format_upload, is_export, is_uploadable
 from hasim.course.grading.workers import TIMEOUT_FACTOR
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_allowed_mode, read_bytes, write_text
@@ -105,7 +105,7 @@ def run(args: Namespace) -> ExitStatus:
     roster = _load_roster(args)
     report_path = args.report or _derive_path(args.output, ".html")
     feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
-    upload_path = _derive_path(args.output, "-upload.csv") if roster and is_uploadable(roster) else ""
+    upload_path = _derive_path(args.output, "-upload.csv") if roster and is_export(roster) else ""
     found = _collect_submissions(args, roster, [args.output, report_path, feedback_folder, upload_path])
     sources = list({str(path) for submission in found.submissions for path in submission.files})
     sources += _list_own_inputs(args)
@@ -119,7 +119,7 @@ def run(args: Namespace) -> ExitStatus:
     if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
         return ExitStatus.CANNOT_WRITE
     if roster and upload_path:
-        if obstacle := _find_upload_obstacle(found, options, report.max_points):
+        if obstacle := _find_upload_obstacle(roster, found, options, report.max_points):
             with report_write_errors(upload_path):
                 Path(upload_path).unlink(missing_ok=True)  # That of an earlier run disagrees with the gradebook.
             print_error(translate(obstacle, args.lang, path=upload_path))
@@ -196,8 +196,12 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
     return ExitStatus.INCONCLUSIVE if warnings or found.unowned else ExitStatus.OK
 
 
-def _find_upload_obstacle(found: ClassSubmissions, options: GradingOptions, max_points: dict[str, int]) -> str:
+def _find_upload_obstacle(
+    roster: Roster, found: ClassSubmissions, options: GradingOptions, max_points: dict[str, int]
+) -> str:
     """Return the key of the message that says why the totals are not fit for an upload, or ""."""
+    if not is_uploadable(roster):
+        return "upload.no-column"
     if found.unowned:
         return "upload.no-owner"
     assigned = options.list_tasks() or options.list_own_tasks()

@@ -18,6 +18,7 @@ from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes
 CANVAS_SUBHEADING = "Points Possible"
 MAX_ROWS, MAX_TITLE_ROWS, MAX_ROSTER_MB = 20_000, 30, 8
 _FORMAT_ADVICE = 'list one name per line, or use a CSV or .xlsx file with a column "name"'
+_FOOTERS = ("total", "sum", "合計", "計")
 _DELIMITERS = "\t;|,"
 _XLSX_SIGNATURE, _XLS_SIGNATURE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
 _INVERTED_NAME = re.compile(r'[^,;|\t\d@"]+, [^,;|\t\d@"]+')
@@ -52,7 +53,7 @@ class Roster:
         """Say what was read, so that the instructor can see a mistake."""
         used = sorted({*self.columns.name, *self.columns.aliases, *self.columns.logins})
         if self.heading:
-            headings = [self.heading[column].strip() or str(column + 1) for column in used]
+            headings = [self.heading[column] or str(column + 1) for column in used]
             source = translate("roster.columns", lang, count=len(used), columns=format_list(headings, lang))
         else:
             source = translate("roster.no-heading", lang, name=self.entries[0].label)
@@ -143,18 +144,36 @@ def _build_roster(table: list[Row]) -> Roster:
         index = _find_unknown_heading(rows)
     heading = [] if index is None else rows[index]
     rows = rows if index is None else rows[index + 1 :]
+    if rows and next(filter(str.strip, rows[-1])).strip().casefold() in _FOOTERS:
+        rows = rows[:-1]
     # A long table may repeat its heading, and Canvas describes each assignment below it.
     cells_by_row = {
-        number: [" ".join(cell.split()) for cell in row]
+        number: list(map(_clean_cell, row))
         for number, row in enumerate(rows)
-        if row != heading and row[0].strip() != CANVAS_SUBHEADING
+        if row != heading and not is_canvas_subheading(row)
     }
     columns = find_columns(heading, list(cells_by_row.values()))
     entries = [_build_entry(cells, columns, number) for number, cells in cells_by_row.items()]
     entries = [entry for entry in entries if entry.label]
     if not entries:
         raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
-    return Roster(_label_namesakes(entries), heading, rows, columns)
+    return Roster(_label_namesakes(entries), [cell.strip() for cell in heading], rows, columns)
+
+
+def is_canvas_subheading(row: Row) -> bool:
+    """Return whether a row is the one in which Canvas gives the maximum of each assignment."""
+    return any(cell.split() == CANVAS_SUBHEADING.split() for cell in row)
+
+
+def _clean_cell(cell: str) -> str:
+    """Normalize spaces, and restore a whole number that a spreadsheet has formatted, unless it has lost digits."""
+    text = " ".join(cell.split())
+    if whole := re.fullmatch(r"(\d+)\.0+", text):
+        return whole[1]
+    scientific = re.fullmatch(r"(\d)\.(\d+)E\+?(\d\d?)", text, re.IGNORECASE)
+    if scientific and len(scientific[2]) == int(scientific[3]):
+        return scientific[1] + scientific[2]
+    return text
 
 
 def _has_content(row: Row) -> bool:

@@ -116,6 +116,8 @@ def test_upload_changes_only_the_grades_of_graded_learners(roster: str, upload: 
 def test_upload_needs_an_assignment_and_an_owner_for_every_file(capsys: pytest.CaptureFixture[str]) -> None:
     assert grade(roster=MOODLE.format("")) == 0
     assert "name the assignment" in capsys.readouterr().err
+    assert grade("--lessons", "1", roster=MOODLE.format("").replace("10.00", "Pass")) == 0
+    assert "no maximum grade" in capsys.readouterr().err
     assert not Path("grades-upload.csv").exists()
     assert grade("--lessons", "1", roster=MOODLE.format("")) == 0
     hand_in("Group A_12_assignsubmission_file", TASK)

@@ -26,6 +26,8 @@ ANN_AND_BO = ["Ann Lee", "Bo Kim"]
         ('id, name\n1, "Lee, Ann"\n', ["Lee, Ann"]),
         ("| name | id |\n|---|---|\n| Ann Lee | 1 |\n| Bo Kim | 2 |\n", ANN_AND_BO),
         ("Linux HA, spring 2027\n\nname;id\nAnn Lee;s1\nname;id\nBo Kim;s2\n", ANN_AND_BO),
+        ("name,points\nAnn Lee,1\nBo Kim,2\nTotal,3\n", ANN_AND_BO),
+        ("id\n20231236.0\n2.0231237E+07\n2.02312E+07\n", ["20231236", "20231237", "2.02312E+07"]),
         ("Ann Lee,s1\nBo Kim,s2\n", ANN_AND_BO),
         ("Ann,Lee,al@example.org,Student\nBo,Kim,bk@example.org,Student\n", ANN_AND_BO),
         ("Ann Lee,\nBo Kim,s2\n", ANN_AND_BO),
