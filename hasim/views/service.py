@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSampler
+from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, StateSample, StateSampler
 from hasim.replay.history.timeline import WEBSITE
 from hasim.replay.history.timeline_builder import find_service_spans
 from hasim.replay.log.steps import Step
@@ -28,11 +28,10 @@ def is_website_down(world: World) -> bool:
 def measure_step_downtime(before: World, steps: Sequence[Step]) -> StepDowntime:
     """Return the website's downtime during one or more consecutive steps."""
     sampler = StateSampler()
-    samples = []
+    samples: list[StateSample] = []
     world = before
     for step in steps:
-        trace, _ = sampler.sample_step(world, step)
-        samples.extend(trace)
+        samples += sampler.sample_step(world, step)
         world = step.world
     spans = find_service_spans(samples, WEBSITE, end_ms=world.time)
     # The nodes of a span are those that serve the website. Its times are in milliseconds.

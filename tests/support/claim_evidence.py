@@ -420,7 +420,7 @@ class Evidence:
         """Return the seconds in which the client did not get the page while the website was active twice."""
         samples = []
         for world, step in zip(self.worlds, self.steps, strict=False):
-            samples += StateSampler().sample_step(world, step)[0]
+            samples += StateSampler().sample_step(world, step)
         seconds = 0.0
         for sample, following in pairwise(samples):
             is_served = sample.response is not None and sample.response.seen == OK

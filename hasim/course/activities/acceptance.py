@@ -19,7 +19,6 @@ from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, Settin
 from hasim.replay.editing.config_editor import ConfigEditor
 from hasim.replay.editing.settings import FENCE_DELAY_SECONDS
 from hasim.replay.history.actions import describe_action
-from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.sandbox import hide_history, simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.primitive_lookup import list_primitives, read_parameters
@@ -57,7 +56,7 @@ class AcceptanceCase:
         # Try the fault on a copy to find out whether it kills a resource, and which one.
         history = simulate(start, self.trial.inputs[0], settle=False).history
         fault_positions = range(len(start.history), len(history))
-        action = describe_action(start.world, history, fault_positions, StateSampler())
+        action = describe_action(start.world, history, fault_positions)
         # A trial that was not survived must be shown exactly as it was graded.
         if not self.trial.is_survived or not action:
             return session

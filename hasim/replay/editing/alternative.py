@@ -290,7 +290,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             positions = find_action_steps(history, index)
             before = history[index - 1].world if index else self.original.replay.initial_world
             steps = history[index : positions.stop]
-            action = describe_action(before, history, positions, self._sampler)
+            action = describe_action(before, history, positions)
             start = len(self.alternative.history)
             self._repeat(before, steps, action)
             self._repeated_steps += steps
@@ -525,7 +525,7 @@ class AlternativeBuilder(Generic[ReplayT]):
         while start < len(history):
             before, step = history[start - 1].world, history[start]
             positions = find_action_steps(history, start)
-            if describe_action(before, history, positions, self._sampler):
+            if describe_action(before, history, positions):
                 break
             if _is_full_settle(step):  # `_repeat_settle` repeats the pause that follows the reaction.
                 total_ms += _find_reaction_end(before, step) - before.time
@@ -684,7 +684,7 @@ class AlternativeBuilder(Generic[ReplayT]):
             if node not in before.machines:
                 continue
             step = session.apply({**data, "at": node})
-            repeated = describe_action(before, history=[step], steps=range(1), sampler=self._sampler)
+            repeated = describe_action(before, history=[step], steps=range(1))
             has_same_effect = repeated and (repeated.verb, repeated.targets) == (action.verb, action.targets)
             # From another node, the command can reach the host only through ssh.
             if has_same_effect and (node == host or "ssh " in data["run"]):

@@ -6,14 +6,14 @@ effect fit that verb. Otherwise, it is named by its program and subcommand.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
-from hasim.replay.history.effects import KILL_COMMANDS, SIGNAL_COMMANDS, Effect, list_effects
+from hasim.replay.history.effects import Effect, list_effects
 from hasim.replay.history.kinds import EffectCategory, EffectKind
 from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
-from hasim.replay.history.state_sampling import ProgramRun, StateSampler
+from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import (
     CALL_KEY,
     SKIPPED_KEY,
@@ -25,18 +25,17 @@ from hasim.replay.log.inputs import (
 from hasim.replay.log.partitions import Sides, is_link_fault, read_sides
 from hasim.replay.log.steps import Step
 from hasim.replay.log.verbs import get_verb_specs
+from hasim.simulator.linux.process import CONT, STOP
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
-from hasim.simulator.tools.subcommands import format_command_name
+from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
-_EDITORS: Final = frozenset({"cat", "echo", "nano", "printf", "sudoedit", "tee", "vi", "vim"})
-_CLUSTER_TOOLS: Final = frozenset({
-    "attrd_updater", "cibadmin", "crm", "crm_attribute", "crm_failcount", "crm_master", "crm_node", "crm_resource",
-    "crm_shadow", "crm_standby", "crm_ticket", "pcs", "stonith_admin",
-})  # fmt: skip
-"""The programs whose effect is not limited to the node on which they run."""
-_SIGNAL_VERBS: Final = {"STOP": "freeze", "CONT": "resume"}
+_EDITORS: Final = frozenset({":", "cat", "echo", "nano", "printf", "sudoedit", "tee", "vi", "vim"})
+_SIGNAL_COMMANDS: Final = ("kill", "killall", "pkill", "systemctl kill")
+_KILL_COMMANDS: Final = (*_SIGNAL_COMMANDS, "rm", "ip address")
+"""The commands that the Kill button uses. They are labeled as a kill if they take down a resource."""
+_SIGNAL_VERBS: Final = {STOP: "freeze", CONT: "resume"}
 _MACHINE_CATEGORIES: Final[tuple[EffectCategory, ...]] = (
     "interface",
     "killed",
@@ -93,9 +92,7 @@ def find_action_steps(history: Sequence[Step], start: int) -> range:
     return range(start, len(history))
 
 
-def describe_action(
-    before: World, history: Sequence[Step], steps: range, sampler: StateSampler
-) -> HistoryAction | None:
+def describe_action(before: World, history: Sequence[Step], steps: range) -> HistoryAction | None:
     """Return the action that some steps carried out, or None if they only waited, looked, or built the cluster.
 
     A fault, a written file, and a successful call are always actions. Any other command is an action only if it
@@ -116,7 +113,7 @@ def describe_action(
         verb, *targets = _name_fault(action, history[steps[-1]].world, is_single=is_single)
     elif isinstance(action, WriteAction) and has_succeeded:
         # The configuration panel saves a file only in order to load it.
-        loading = describe_action(step.world, history, steps[1:], sampler) if len(steps) > 1 else None
+        loading = describe_action(step.world, history, steps[1:]) if len(steps) > 1 else None
         if loading:
             return loading._replace(steps=steps)
         verb, targets = "edit", []
@@ -124,12 +121,11 @@ def describe_action(
         return None
     elif step.input.call.get("verb") in get_verb_specs() and has_succeeded:
         verb, *targets = _name_call(step.input.call)
+    elif programs := [program for program in step.programs if program.has_intervened]:
+        victims = _list_victims(programs)
+        verb, *targets = _name_command(before, step, programs, victims)
     else:
-        _, has_intervened = sampler.sample_step(before, step)
-        if not has_intervened:
-            return None
-        victims = _list_victims(before, step, sampler)
-        verb, *targets = _name_command(before, step, victims, sampler)
+        return None
     took_down_targets = bool(victims) and targets == victims
     is_kill = verb in _KILL_VERBS or took_down_targets
     return HistoryAction(time, verb, tuple(targets), steps=steps, is_kill=is_kill)
@@ -161,22 +157,10 @@ def _list_constraint_ends(world: World, id: str) -> list[str]:
     return [name for name in map(constraint.get, _CONSTRAINT_ENDS) if name]
 
 
-def _list_victims(before: World, step: Step, sampler: StateSampler) -> list[str]:
-    """Return up to three resources that a command took down without the cluster's knowledge."""
-    start = sampler.sample_start(before, step)
-    samples, _ = sampler.sample_step(before, step)
-    # Collect all that stop running at once, such as a volume and its file system. Any could be the intended target.
-    names = []
-    for name, node in start.roles:
-        is_gone = (name, node) not in samples[0].roles
-        if is_gone and step.world.machines[node].on:
-            names.append(name)
-    if not names:  # The kill may have followed a pause, as in "sleep 5; pkill httpd".
-        (effects,) = list_effects(before, [step])
-        names = [effect.resources[0] for effect in effects if effect.category == "killed"]
-    # A fence device has no process, and disappears only together with Pacemaker.
-    victims = [name for name in dict.fromkeys(names) if name not in start.catalog.fence_devices]
-    return victims[:_MAX_VICTIMS]
+def _list_victims(programs: Sequence[ProgramRun]) -> list[str]:
+    """Return up to three resources that programs took down. Any of them could be the intended target."""
+    names = dict.fromkeys(name for program in programs for name, _ in program.victims)
+    return list(names)[:_MAX_VICTIMS]
 
 
 # Each `_name_*` function returns the label of an action: a verb followed by its targets, or () if it does not apply.
@@ -233,116 +217,91 @@ def _name_call(call: Mapping[str, Any]) -> Sequence[str]:
     return verb, *names
 
 
-def _name_command(before: World, step: Step, victims: Sequence[str], sampler: StateSampler) -> Sequence[str]:
-    """Return the verb and targets of a typed command line. `victims` are the resources that it took down.
+def _name_command(before: World, step: Step, programs: Sequence[ProgramRun], victims: Sequence[str]) -> Sequence[str]:
+    """Return the verb and targets of a typed command line, such as ``("kill", "httpd")``.
 
-    An example is ``("kill", "httpd")``. Only the programs that changed something count.
+    `programs` are those that changed something, and `victims` are the resources that they took down.
     """
-    programs = [program for program in sampler.list_programs(before, step) if program.has_intervened]
-    commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
-    resources = sampler.sample_start(before, step).catalog.members
-
     # Did it take down a process, a resource, or a node?
-    if SIGNAL_COMMANDS.intersection(commands):
-        label = _name_signal(before, step, victims, resources)
-        if label:
-            return label
-    if victims and KILL_COMMANDS.intersection(commands):
+    label = _name_signal(before, step, victims)
+    if label:
+        return label
+    if victims and any(program.signals or program.command in _KILL_COMMANDS for program in programs):
         return "kill", *victims
     label = _name_node_loss(step)
     if label:
         return label
 
     # Does the command alone tell the verb, as "vi" or "poweroff" does?
-    if all(command in _EDITORS for command in commands):  # This includes a redirection without a program.
+    others = [program for program in programs if program.name not in _EDITORS]
+    if not others:
         return "edit", *victims
-    last_program = programs[-1]
-    last_command = commands[-1]
-    (effects,) = list_effects(before, [step])
+    last = others[-1]
     for verb in get_verb_specs().values():
-        if last_command in verb.typed:
-            return verb.name, *_list_operands(last_program, [*resources, *before.machines])
+        if last.command in verb.typed:
+            return verb.name, *_list_operands(before, last)
 
     # Did it change the cluster?
-    label = _name_cluster_control(last_command, effects)
-    if not label and any(program.name in _CLUSTER_TOOLS for program in programs):
+    (effects,) = list_effects(before, [step])
+    label = _name_cluster_control(last.resolved.path[-1], effects)
+    if not label and any(program.is_cluster_wide for program in programs):
         label = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
-    return label or _name_program(last_program, last_command, victims)
+    return label or _name_by_command(last, victims)
 
 
-def name_from_words(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> Sequence[str]:
-    """Return the verb and targets of a program that has no effect of its own to judge by.
-
-    That is one of several programs in a command line, or one that was refused.
-    """
-    command = format_command_name(program.name, program.arguments, before.dialect)
-    resources = sampler.sample_start(before, step).catalog.members
-    if command in SIGNAL_COMMANDS:
-        signals = (word.lstrip("-").upper().removeprefix("SIG") for word in program.arguments)
-        verb = next((_SIGNAL_VERBS[name] for name in signals if name in _SIGNAL_VERBS), "kill")
-        return verb, *(word for word in program.arguments if word in resources), program.node
-    *levels, last_word = command.split()
+def name_program(before: World, program: ProgramRun) -> Sequence[str]:
+    """Return the verb and targets of one of several programs in a command line, or of one that was refused."""
+    if program.command in _SIGNAL_COMMANDS:
+        verb = next((_SIGNAL_VERBS.get(signal.number, "kill") for signal in program.signals), "kill")
+        named = [word for word in program.resolved.operands if word in read_resources(before)]
+        return verb, *(_list_victims([program]) or named), program.node
+    if program.name in _EDITORS:
+        return "edit", program.node
+    *levels, last_word = program.resolved.path[:3]
     is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
-    return last_word if is_verb else command, *_list_operands(program, [*resources, *before.machines])
+    return last_word if is_verb else " ".join([*levels, last_word]), *_list_operands(before, program)
 
 
-def _name_program(program: ProgramRun, command: str, victims: Sequence[str]) -> Sequence[str]:
+def _name_by_command(program: ProgramRun, victims: Sequence[str]) -> Sequence[str]:
     """Return a command as the verb. Its targets are the resources that it took down, or else the node it ran on."""
+    command = " ".join(program.resolved.path[:3])
     if len(command) > _MAX_COMMAND_CHARACTERS:
-        command = " ".join(command.split()[:2])
-    if victims or program.name in _CLUSTER_TOOLS:
+        command = " ".join(program.resolved.path[:2])
+    if victims or program.is_cluster_wide:
         return command, *victims
     return command, program.node
 
 
-def _list_operands(program: ProgramRun, names: Collection[str]) -> list[str]:
-    """Return the `names` that a cluster tool was given, or the node of any other program."""
-    if program.name not in _CLUSTER_TOOLS:
+def _list_operands(before: World, program: ProgramRun) -> list[str]:
+    """Return the resources and nodes that a cluster tool was given, or the node of any other program."""
+    if not program.is_cluster_wide:
         return [program.node]
+    names = {*read_resources(before), *before.machines}
     values = [argument.removeprefix("node=") for argument in program.arguments]
     return [value for value in values if value in names]
 
 
-def _name_signal(before: World, step: Step, victims: Sequence[str], resources: Collection[str]) -> Sequence[str]:
+def _name_signal(before: World, step: Step, victims: Sequence[str]) -> Sequence[str]:
     """Return the verb and targets of a signal to a process, or () if there was none or it killed resources."""
-    signal = _find_signal(before, step)
-    if signal is None:
-        return ()
-    if victims and signal.verb == "kill" and not signal.is_cluster_daemon:
+    sent = [(signal, program.node) for program in step.programs if program.has_intervened for signal in program.signals]
+    kill = next((record for record in step.records if isinstance(record, records.KillRecord)), None)
+    if not sent or (kill and victims and not kill.is_cluster_daemon):
         return ()  # The caller names the killed resources instead of the process.
-    if signal.process in resources:
-        return signal.verb, signal.process
-    return signal.verb, signal.process, signal.node
+    signal, node = sent[0]
+    if kill:
+        verb, process, node = "kill", kill.process, kill.node
+    elif signal.number in _SIGNAL_VERBS:
+        verb, process = _SIGNAL_VERBS[signal.number], signal.process
+    else:
+        return ()
+    return (verb, process) if process in read_resources(before) else (verb, process, node)
 
 
-class _Signal(NamedTuple):
-    verb: str
-    process: str
-    node: str
-    is_cluster_daemon: bool = False
-
-
-def _find_signal(before: World, step: Step) -> _Signal | None:
-    """Return the signal with which a daemon was killed, or a process was frozen or resumed."""
-    for record in step.records:
-        if isinstance(record, records.KillRecord):
-            # Only the record for a web server has a PID.
-            return _Signal("kill", record.process, record.node, is_cluster_daemon=record.pid is None)
-    # SIGSTOP and SIGCONT are found by comparing the processes before and after the step.
-    for node, machine in before.machines.items():
-        for pid, old in machine.processes.by_pid.items():
-            new = step.world.machines[node].processes.by_pid.get(pid, old)
-            if new.stopped != old.stopped:
-                return _Signal("freeze" if new.stopped else "resume", new.name, node)
-    return None
-
-
-def _name_cluster_control(command: str, effects: Sequence[Effect]) -> Sequence[str]:
+def _name_cluster_control(verb: str, effects: Sequence[Effect]) -> Sequence[str]:
     """Return the verb and targets of a command that started, stopped, or restarted the cluster software, or ().
 
     For example, "pcs cluster stop" gives ``("stop", "cluster", "node1")``. The node is omitted if there are several.
     """
-    verb = command.split()[-1]
     kinds: tuple[EffectKind, ...] = ("software.started", "software.stopped", "software.restarted")
     nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
     if not nodes or verb not in ("start", "stop", "restart"):

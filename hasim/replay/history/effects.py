@@ -1,6 +1,6 @@
 """What an input changed: faults, kills, and changes to the configuration, the software, or the power.
 
-The worlds before and after the input are compared. Only a resumed process is recognized by the command line.
+The worlds before and after the input are compared. Kills and freezes come from the simulator's records.
 """
 
 from __future__ import annotations
@@ -17,25 +17,21 @@ from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.moves import BAN_PREFIX, is_clearable
 from hasim.data import load_table, split_toml
 from hasim.replay.history.kinds import EffectCategory, EffectKind
-from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.inputs import HOST_FAULTS, RESOURCE_FAULTS, FaultAction, RunAction
 from hasim.replay.log.partitions import Sides, find_partition_changes
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.linux.events import ShutdownCheckDue
 from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.process import CONT, STOP
+from hasim.simulator.linux.services.httpd import PROCESS_NAMES
 from hasim.simulator.stack import World, primitive_lookup
 from hasim.simulator.stack.status import records
-from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, get_node_cib, read_statuses
-from hasim.simulator.stack.status.service_availability import read_part
+from hasim.simulator.stack.status.cluster_status import get_node_cib, read_statuses
 from hasim.simulator.stack.status.viewpoint import find_viewpoint, is_outside_partition
 from hasim.simulator.stack.support.settings import SettingScope, SettingUse
 from hasim.simulator.tools.equivalents import changes
 from hasim.simulator.tools.equivalents.diff import diff_configurations
-from hasim.simulator.tools.subcommands import format_command_name
 
-SIGNAL_COMMANDS: Final = frozenset({"kill", "killall", "pkill", "systemctl kill"})
-KILL_COMMANDS: Final = SIGNAL_COMMANDS | {"rm", "ip address", "ip addr", "ip a"}
-"""The commands that the Kill button uses. The history labels them as a kill if they take down a resource."""
 MAX_DESCRIBED_CHANGES: Final = 2
 """The maximum number of configuration changes to describe. Beyond this, none is described."""
 MAX_COMMAND_MS: Final = 3000
@@ -46,11 +42,13 @@ AUTOMATIC_PROPERTIES: Final = frozenset(
 """Properties that the cluster sets itself."""
 SERVICES: Final = {"httpd.service": "httpd", "firewalld.service": "firewalld"}
 """The units outside the cluster software that effects mention, with their display names."""
-FREEZES: Final[dict[str, tuple[EffectKind, EffectKind]]] = {
-    "corosync": ("frozen.corosync", "resumed.corosync"),
-    **dict.fromkeys(("httpd", "apache2"), ("frozen", "resumed")),
+FREEZES: Final[dict[tuple[str, int], EffectKind]] = {
+    ("corosync", STOP): "frozen.corosync",
+    ("corosync", CONT): "resumed.corosync",
+    **{(name, STOP): "frozen" for name in PROCESS_NAMES},
+    **{(name, CONT): "resumed" for name in PROCESS_NAMES},
 }
-"""The programs that effects mention when they hang, with the kinds of effect for SIGSTOP and SIGCONT."""
+"""The kind of effect of a signal that freezes or resumes a process, for the programs that effects mention."""
 SWITCHES: Final[dict[tuple[changes.AttributeKind, str], tuple[bool, tuple[EffectKind, EffectKind]]]] = {
     (changes.AttributeKind.NODE_ATTRIBUTE, "standby"): (False, ("node.standby.off", "node.standby.on")),
     (changes.AttributeKind.NODE_ATTRIBUTE, "maintenance"): (False, ("node.maintenance.off", "node.maintenance.on")),
@@ -145,82 +143,29 @@ def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
         found = tuple(_find_changes(before, step, make_effect))
         # Other changes, such as a new parameter or a stopped service, are better explanations of a dead resource.
         if not found:
-            found = tuple(_find_kills(before, step, make_effect))
+            found = tuple(_find_kills(before, step))
         step._derived["effects"] = found
     effects: Sequence[Effect] = step._derived["effects"]
     return effects
 
 
-def _find_kills(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
-    """Yield the resources that a command took down without the cluster's knowledge, unless a record reports it."""
-    after = step.world
-    if not isinstance(step.input.action, RunAction):
-        return
-    if any(isinstance(record, records.KillRecord) for record in step.records):
-        return
-    was_running = find_running(before)
-    for name, current_nodes in find_running(after).items():
-        for node in was_running.get(name, ()):
-            if node in current_nodes or not _has_died(before, after, name, node):
-                continue
-            statuses = read_statuses(after).values()
-            is_reported_running = any(node in status.settled.get(name, ()) for status in statuses)
-            if not is_reported_running:
-                continue  # The cluster has stopped it, or is doing so.
-            time, count = _find_kill_time(before, step, name, node)
-            kind, values = _classify_takedown(before, step)
-            yield make_effect(kind, resources=(name,), nodes=(node,), values=values, time=time, event_count=count)
+def _find_kills(before: World, step: Step) -> Iterator[Effect]:
+    """Yield the resources that a command took down, except for copies that the cluster did not know about."""
+    for count, record in enumerate(step.records, 1):
+        if isinstance(record, records.TakedownRecord) and _is_reported_running(record, before, step.world):
+            effect = Effect("killed.resource", (record.resource,), (record.node,), time=record.time, event_count=count)
+            is_kill = record.signal or step.input.call.get("verb") == "kill"
+            yield effect if is_kill else replace(effect, kind="killed.indirectly", values={"command": record.command})
 
 
-def _classify_takedown(before: World, step: Step) -> tuple[EffectKind, dict[str, str]]:
-    """Return the kind and the values of the effect of a command that took a resource down. Not every one is a kill."""
-    if step.input.call.get("verb") == "kill":
-        return "killed.resource", {}
-    programs = [program for program in StateSampler().list_programs(before, step) if program.has_intervened]
-    commands = [format_command_name(program.name, program.arguments, before.dialect) for program in programs]
-    if not commands or SIGNAL_COMMANDS.intersection(commands):
-        return "killed.resource", {}
-    return "killed.indirectly", {"command": commands[-1]}
-
-
-def _find_kill_time(before: World, step: Step, resource: str, node: str) -> tuple[int, int | None]:
-    """Return when a resource was killed, in milliseconds, and the number of the first event record after that.
-
-    Records count from 1, and None stands for the end of the step. A short command gives its start time and None. A long
-    one, such as ``sleep 30; pkill httpd``, is sampled.
-    """
-    if step.world.time - before.time <= MAX_COMMAND_MS:
-        return before.time, None
-    samples, _ = StateSampler().sample_step(before, step)
-    # The kill happened at the first sample in which the resource no longer runs there.
-    time = step.world.time
-    for sample in samples:
-        if (resource, node) not in sample.roles:
-            time = round(1000 * sample.time)
-            break
-    for event_count, record in enumerate(step.records, 1):
-        if record.time > time:
-            return time, event_count
-    return time, None
+def _is_reported_running(record: records.TakedownRecord, *worlds: World) -> bool:
+    statuses = (status for world in worlds for status in read_statuses(world).values())
+    return any(record.node in status.settled.get(record.resource, ()) for status in statuses)
 
 
 def _is_same_boot(old: Machine, new: Machine) -> bool:
     """Return whether a machine is on and has not booted since its `old` state."""
     return new.on and new.booted == old.booted
-
-
-def _has_died(before: World, after: World, resource: str, node: str) -> bool:
-    """Return whether a resource no longer serves on a machine that stayed on."""
-    old, new = before.machines.get(node), after.machines.get(node)
-    cib = get_current_cib(after)
-    if old is None or new is None or cib is None or not _is_same_boot(old, new):
-        return False
-    for primitive in primitive_lookup.list_primitives(cib):
-        if primitive.id == resource:
-            part = read_part(after, cib, primitive, instances=())
-            if part and part.is_serving(new):  # For example, a daemon that has only lost its PID file.
-                return False
-    return True
 
 
 def _find_changes(before: World, step: Step, make_effect: _EffectFactory) -> Iterator[Effect]:
@@ -236,7 +181,7 @@ def _find_changes(before: World, step: Step, make_effect: _EffectFactory) -> Ite
     if not isinstance(action, RunAction):
         return
     yield from _find_power_cuts(step, make_effect)
-    yield from _find_freezes(before, action, after, make_effect)
+    yield from _find_freezes(step)
     yield from _find_node_changes(before, step, make_effect)
     quorate = tuple(name for name in after.nodes if _has_gained_quorum_in_place(before, after, name))
     if quorate:
@@ -248,8 +193,7 @@ def _find_node_changes(before: World, step: Step, make_effect: _EffectFactory) -
     """Yield the changes to each node's machine and cluster software, except those by a kill or by the cluster."""
     after = step.world
     kills = [record for record in step.records if isinstance(record, records.KillRecord)]
-    # The kill of a cluster daemon is recorded without a PID.
-    nodes_with_dead_daemon = {kill.node for kill in kills if kill.pid is None}
+    nodes_with_dead_daemon = {kill.node for kill in kills if kill.is_cluster_daemon}
     killed_processes = {(kill.node, kill.process) for kill in kills}
     shutting_down = {event.node for event in after.agenda if isinstance(event.data, ShutdownCheckDue)}
 
@@ -308,24 +252,15 @@ def _find_cib_changes(before: World, step: Step, typed_on: str, make_effect: _Ef
             return
 
 
-def _find_freezes(before: World, command: RunAction, after: World, make_effect: _EffectFactory) -> Iterator[Effect]:
+def _find_freezes(step: Step) -> Iterator[Effect]:
     """Yield an effect for each program in `FREEZES` that a command froze or resumed."""
-    for node, old in before.machines.items():
-        new = after.machines[node]
-        if old.processes is new.processes or not _is_same_boot(old, new):
-            continue
-        for program, (frozen_kind, resumed_kind) in FREEZES.items():
-            old_pids = _find_frozen_pids(old, program)
-            new_pids = _find_frozen_pids(new, program)
-            if new_pids - old_pids:
-                yield make_effect(frozen_kind, nodes=(node,), values={"process": program})
-            # A resumed process may exit at once, like a killed one, so look for SIGCONT in the command line.
-            elif old_pids - new_pids and "CONT" in command.line:
-                yield make_effect(resumed_kind, nodes=(node,), values={"process": program})
-
-
-def _find_frozen_pids(machine: Machine, program: str) -> set[int]:
-    return {process.pid for process in machine.processes.find_by_name(program) if process.stopped}
+    for program in step.programs:
+        for process, signal in dict.fromkeys((signal.process, signal.number) for signal in program.signals):
+            if program.has_intervened and (process, signal) in FREEZES:
+                time = round(1000 * program.start)
+                later = (count for count, record in enumerate(step.records, 1) if record.time >= time)
+                kind, values = FREEZES[process, signal], {"process": process}
+                yield Effect(kind, nodes=(program.node,), values=values, time=time, event_count=next(later, None))
 
 
 def _describe_partition(before: World, after: World, sides: Sides) -> Effect | None:

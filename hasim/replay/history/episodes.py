@@ -631,7 +631,7 @@ class _EpisodeBuilder:
         kind: EffectKind
         if record.died:
             kind = "died"
-        elif record.pid is None:  # The kill of a cluster daemon is recorded without a PID.
+        elif record.is_cluster_daemon:
             kind = "killed.daemon"
         else:
             kind = "killed"

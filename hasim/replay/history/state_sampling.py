@@ -8,8 +8,7 @@ downtime that all tables, texts and plots use.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain
 from operator import is_
@@ -28,7 +27,6 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
-from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -38,7 +36,6 @@ from hasim.simulator.stack.status.cluster_status import (
 )
 from hasim.simulator.stack.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
 from hasim.simulator.stack.status.service_availability import (
-    IGNORED_DIRECTORIES,
     Service,
     ServicePart,
     ServicePartKind,
@@ -118,20 +115,6 @@ class _Inspection(NamedTuple):
     machine: Machine
     activity: ServingPrimitives
     running: frozenset[str]
-
-
-class ProgramRun(NamedTuple):
-    """A program that a command line ran, with its times in seconds. Its arguments may contain passwords."""
-
-    node: str
-    name: str
-    arguments: Sequence[str]
-    start: float
-    end: float
-    has_intervened: bool
-    """Whether it changed anything."""
-    is_early: bool
-    """Whether the cluster was still reacting to something when it began."""
 
 
 class StateSampler:
@@ -273,36 +256,21 @@ class StateSampler:
             else:
                 self._down[name] = _explain_outage(service, activity)
 
-    def sample_step(self, before: World, step: Step) -> tuple[list[StateSample], bool]:
-        """Return the distinct states during a step, and whether the step is a command that changed anything.
-
-        The result is cached in the step, so that its caption and the timeline share one replay.
-        """
-        # Replay the step, unless it has been sampled from this same world.
+    def sample_step(self, before: World, step: Step) -> list[StateSample]:
+        """Return the distinct states during a step. If `run_step` did not sample it, it is replayed once."""
         if step._derived.get("before") is not before:
-            sim = _SampledWorld(before, self, step.input)
+            sim = _SampledWorld(before, self)
             # A command may read the logs, and writing them affects when an input exceeds its budget.
             sim.logs = isinstance(step.input.action, RunAction) or not step.settled
-            apply_within_budget(sim, step.input)
+            if step.world.time != before.time:  # Otherwise, the step has only its final state.
+                apply_within_budget(sim, step.input)
             self._cache_samples(sim, before, step)
-        samples, has_intervened = step._derived["samples"]
-        return samples, has_intervened
-
-    def sample_start(self, before: World, step: Step) -> StateSample:
-        """Return the state just before a step. For a command, it is cached with the step's samples."""
-        self.sample_step(before, step)
-        start: StateSample | None = step._derived["start"]
-        return start or self.sample(before)
-
-    def list_programs(self, before: World, step: Step) -> Sequence[ProgramRun]:
-        """Return the programs that the command line of a step ran, without those that they ran in turn."""
-        self.sample_step(before, step)
-        programs: Sequence[ProgramRun] = step._derived["programs"]
-        return programs
+        samples: list[StateSample] = step._derived["samples"]
+        return samples
 
     def run_step(self, before: World, session_input: SessionInput) -> Step:
         """Apply an input and sample it in the same pass, so that `sample_step` need not replay it."""
-        sim = _SampledWorld(before, self, session_input)
+        sim = _SampledWorld(before, self)
         sim.logs = self._logs
         result, settled = apply_within_budget(sim, session_input)
         step = Step(session_input, result, sim.freeze(), settled)
@@ -311,14 +279,12 @@ class StateSampler:
 
     def _cache_samples(self, sim: _SampledWorld, before: World, step: Step) -> None:
         """Store the samples that `sim` took during a step in that step, followed by a sample of the final state."""
-        step._derived["programs"] = sim.programs
-        sim.detect_intervention()
         self._inspections.clear()  # Inspect every machine for the final state, including those that appear unchanged.
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
         if not samples or samples[-1] != last:  # Samples are equal if their states are, whatever their times.
             samples.append(last)
-        step._derived.update(samples=(samples, sim.has_intervened), start=sim.start_sample, before=before)
+        step._derived.update(samples=samples, before=before)
 
     def _update_catalog(self, world: World | Simulation) -> None:
         """Read the configuration if it has changed, or has rules whose result depends on the time or the status."""
@@ -516,33 +482,14 @@ def _list_members(resource: Element) -> list[str]:
     return members
 
 
-_MAX_WATCHED_PROGRAMS: Final = 20
-"""The number of programs in a line after which only the first change is looked for, so that loops stay fast."""
-_WRAPPERS: Final = frozenset(
-    {"bash", "env", "nohup", "runuser", "sh", "ssh", "sshpass", "su", "sudo", "timeout", "xargs"}
-)
-"""The programs that only run another command of the user."""
-
-
 class _SampledWorld(Simulation):
     """A simulation that takes a sample whenever its clock is about to advance."""
 
-    def __init__(self, world: World, sampler: StateSampler, session_input: SessionInput) -> None:
+    def __init__(self, world: World, sampler: StateSampler) -> None:
         self._time = world.time
         super().__init__(world)
         self.samples: list[StateSample] = []
-        self.has_intervened = False
-        self.programs: list[ProgramRun] = []
-        self._depth = 0
-        """The number of programs and event handlers that are running."""
         self._sampler = sampler
-        self._baseline: tuple[object, StateSample] | None = None
-        """The state after the last event, for as long as a program has not been seen to change anything."""
-        self.start_sample: StateSample | None = None
-        if isinstance(session_input.action, RunAction):
-            self._baseline = self._capture()
-            _, self.start_sample = self._baseline
-        self._machines_before = dict(self.machines)
 
     @property
     def time(self) -> int:
@@ -559,69 +506,3 @@ class _SampledWorld(Simulation):
             # The state can change without an event, so stop at each time at which it may.
             recheck_in_ms = max(1, 1000 * (self._sampler.recheck_by - self.now))
             self._time = round(min(value, self._time + recheck_in_ms))
-
-    def step(self) -> bool:
-        """Process the next event, without counting its changes as those of the user's command.
-
-        The command's changes are found by comparing with a baseline, so compare before the event and renew it after.
-        """
-        self.detect_intervention()
-        self._depth += 1  # Programs that the event runs were not typed by the user.
-        try:
-            stepped = super().step()
-        finally:
-            self._depth -= 1
-        if self._baseline is not None:
-            self._reset_baseline()
-        return stepped
-
-    def _reset_baseline(self) -> None:
-        self._baseline = self._capture()
-        self._machines_before = dict(self.machines)
-
-    @contextmanager
-    def observe_program(self, node: str, arguments: Sequence[str]) -> Iterator[None]:
-        """Add the program that runs in a ``with`` block to `programs`, if the user typed it.
-
-        Whether it changed anything is found by comparing the state after it with a baseline from before it.
-        """
-        # Only a command line has a start sample. At a depth above 0, another program or an event is the caller.
-        is_typed_by_user = self.start_sample is not None and not self._depth
-        if not is_typed_by_user or arguments[0] in _WRAPPERS:
-            yield
-            return
-
-        start = self.time / 1000
-        is_early = not is_only_monitoring(self)
-        self.detect_intervention()
-        if self._baseline is None and len(self.programs) < _MAX_WATCHED_PROGRAMS:
-            self._reset_baseline()
-        is_watched = self._baseline is not None
-        self._depth += 1
-        try:
-            yield
-        finally:
-            self._depth -= 1
-            self.detect_intervention()
-            has_intervened = is_watched and self._baseline is None  # A detected change clears the baseline.
-            end = self.time / 1000
-            self.programs.append(ProgramRun(node, arguments[0], arguments[1:], start, end, has_intervened, is_early))
-
-    def detect_intervention(self) -> None:
-        """Set `has_intervened` if the state has changed since the last event, which only the command can cause."""
-        if self._baseline is not None and (self._has_changed_files() or self._baseline != self._capture()):
-            self.has_intervened = True
-            self._baseline = None
-
-    def _has_changed_files(self) -> bool:
-        """Return whether the files of any machine differ from those at the baseline."""
-        for name, old in self._machines_before.items():
-            new = self.machines.get(name, old)
-            if not old.files.has_same_entries(new.files, *IGNORED_DIRECTORIES):
-                return True
-        return False
-
-    def _capture(self) -> tuple[object, StateSample]:
-        """Return the parts of the current state that are compared to detect a change by a command."""
-        with BudgetPause():
-            return (self._number, self.network, dict(self.stacks)), self._sampler.sample(self)

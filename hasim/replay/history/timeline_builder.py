@@ -148,8 +148,8 @@ class TimelineBuilder:
         last_step = history[positions[-1]]
         if trace.described is last_step:  # The action has gained no steps since it was described.
             return trace
-        action = describe_action(before, history, positions, self._sampler)
-        user_steps = list_user_steps(before, history[positions.start : positions.stop], action, self._sampler)
+        action = describe_action(before, history, positions)
+        user_steps = list_user_steps(before, history[positions.start : positions.stop], action)
         # No sample shows a confirmed fencing, and an action can take effect just after its first sample.
         time = before.time / 1000
         confirms_fencing = any(event.time == time for event in trace.fencings)
@@ -165,7 +165,7 @@ class TimelineBuilder:
 
     def _trace(self, before: World, step: Step, previous: _StepTrace) -> _StepTrace:
         """Return the trace of a step, without its action. `previous` is that of the previous step."""
-        samples, _ = self._sampler.sample_step(before, step)
+        samples = self._sampler.sample_step(before, step)
         # The last state of the previous step lasts until this one begins. A resource counts only once it has started.
         started = previous.started
         outages = []

@@ -9,16 +9,16 @@ from math import inf
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from hasim.replay.history.actions import HistoryAction, name_from_words
+from hasim.replay.history.actions import HistoryAction, name_program
 from hasim.replay.history.episodes import LIFETIME_END, Episode
 from hasim.replay.history.kinds import EffectKind
-from hasim.replay.history.state_sampling import ProgramRun, StateSampler
 from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, RunAction, WaitAction
 from hasim.replay.log.partitions import read_sides
 from hasim.replay.log.steps import Step
 from hasim.replay.log.verbs import get_actions, get_verb_specs
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import FailCountRecord
+from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 _PAUSE_SECONDS: Final = 2
 """A pause of this length makes a repeated command a new step."""
@@ -80,19 +80,15 @@ class TimelineStep(NamedTuple):
     source: tuple[object, ...] = ()
 
 
-def list_user_steps(
-    before: World, steps: Sequence[Step], action: HistoryAction | None, sampler: StateSampler
-) -> list[TimelineStep]:
+def list_user_steps(before: World, steps: Sequence[Step], action: HistoryAction | None) -> list[TimelineStep]:
     """Return the steps of the timeline for the inputs of one action, or for a wait if `action` is None."""
     step = steps[0]
-    programs = sampler.list_programs(before, step)
     if action is None:
-        return _list_waits(before, step, programs) + _list_refusals(before, step, programs, sampler)
-    # Late in a long loop, programs are no longer watched, so a repeated one counts without a known change.
-    changing = {_strip_numbers(program) for program in programs if program.has_intervened}
-    changes = [program for program in programs if _strip_numbers(program) in changing]
-    if len(changing) > 1 and not step.input.call:  # The name of the action fits only one of the commands.
-        first, *others = (_describe_program(before, step, program, sampler) for program in changes)
+        return _list_waits(before, step) + _list_refusals(before, step)
+    changes = [program for program in step.programs if program.has_intervened]
+    has_different_commands = len(set(map(_strip_numbers, changes))) > 1
+    if has_different_commands and not step.input.call:  # The name of the action fits only one of the commands.
+        first, *others = (_describe_program(before, step, program) for program in changes)
         return [first._replace(time=action.time), *others]
 
     named = tuple(name for name in action.targets if name in before.machines)
@@ -112,8 +108,8 @@ def list_user_steps(
     return result
 
 
-def _describe_program(before: World, step: Step, program: ProgramRun, sampler: StateSampler) -> TimelineStep:
-    verb, *targets = name_from_words(before, step, program, sampler)
+def _describe_program(before: World, step: Step, program: ProgramRun) -> TimelineStep:
+    verb, *targets = name_program(before, program)
     nodes = tuple(name for name in targets if name in before.machines)
     if verb == "cleanup":
         nodes = nodes or _find_cleaned_nodes([step])
@@ -121,13 +117,12 @@ def _describe_program(before: World, step: Step, program: ProgramRun, sampler: S
     return TimelineStep(program.start, verb, tuple(targets), nodes, is_early=program.is_early, source=source)
 
 
-def _list_refusals(
-    before: World, step: Step, programs: Sequence[ProgramRun], sampler: StateSampler
-) -> list[TimelineStep]:
+def _list_refusals(before: World, step: Step) -> list[TimelineStep]:
     """Return the step of a command that tried to act on a resource or a node, and failed without any change."""
-    if not programs or not step.result.exit or step.input.is_initial or step.input.is_instant:
+    failed = [program for program in step.programs if program.status]
+    if not failed or step.input.is_initial or step.input.is_instant:
         return []
-    refusal = _describe_program(before, step, programs[-1], sampler)
+    refusal = _describe_program(before, step, failed[-1])
     return [refusal._replace(is_skipped=True, is_immediate=False)] if refusal.verb in get_actions() else []
 
 
@@ -154,7 +149,7 @@ def _find_cleaned_nodes(steps: Sequence[Step]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(record.node for record in counts if record.cause == "cleanup"))
 
 
-def _list_waits(before: World, step: Step, programs: Sequence[ProgramRun]) -> list[TimelineStep]:
+def _list_waits(before: World, step: Step) -> list[TimelineStep]:
     """Return the waits of a call, a click, or a typed ``sleep``."""
     recorded = step.input
     # Skip the waits that hasim added, or whose length it chose.
@@ -162,7 +157,7 @@ def _list_waits(before: World, step: Step, programs: Sequence[ProgramRun]) -> li
         return []
     if SKIPPED_KEY in recorded.metadata or NEXT_EVENT_KEY in recorded.metadata:
         return []
-    periods = [(program.start, program.end) for program in programs if program.name == "sleep"]
+    periods = [(program.start, program.end) for program in step.programs if program.name == "sleep"]
     if isinstance(recorded.action, WaitAction):
         periods.append((before.time / 1000, step.world.time / 1000))
     return [

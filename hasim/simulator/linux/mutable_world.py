@@ -5,8 +5,6 @@ The components of a world are immutable and shared between worlds, so a change i
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from hasim.simulator.engine import EventLoop
@@ -42,10 +40,6 @@ class MutableWorld(EventLoop):
         self.machines: dict[str, Machine] = dict(world.machines)
         self._seen = dict(world.machines)
         self._seen_around = world.network, world.storage
-
-    def observe_program(self, node: str, arguments: Sequence[str]) -> AbstractContextManager[None]:
-        """Return a context that encloses the run of a program, so that a subclass can record it."""
-        return nullcontext()
 
     @property
     def now(self) -> float:

@@ -115,8 +115,3 @@ def _resolve_pcs(arguments: Sequence[str], dialect: Dialect) -> tuple[list[str],
     if command is None:
         return [], words
     return [word for word in command.path if word != "*"], rest
-
-
-def format_command_name(program: str, arguments: Sequence[str], dialect: Dialect) -> str:
-    """Return the program, followed by at most two words of its subcommand."""
-    return " ".join(resolve_command(program, arguments, dialect).path[:3])

@@ -180,7 +180,7 @@ class EventCaptioner:
 
     def on_killed(self, record: records.KillRecord) -> Claim | None:
         """Caption a killed process, unless an agent may have killed it during an operation."""
-        is_web_server = record.pid is not None  # Only the records of web servers have a PID.
+        is_web_server = not record.is_cluster_daemon
         kill = (record.time, record.node, record.process)  # The processes of one server share one caption.
         # Operations on clones and fence devices do not count.
         has_operation = any(

@@ -30,6 +30,7 @@ def create_eventful_session() -> Session:
         session.run("node1", KILL)
         session.settle()
     session.run("node1", "crm resource cleanup web")
+    session.kill("vip")
     for kind in ("power-off", "power-on"):
         session.fault(kind, node="node2")
         session.settle()
@@ -54,7 +55,7 @@ def assert_translated(records: list[EventRecord]) -> None:
 
 
 def test_every_record_kind_has_label() -> None:
-    assert len(list_kinds()) == 28
+    assert len(list_kinds()) == 29
     assert all(describe_kind(kind, "ja") and describe_kind(kind) == kind for kind in list_kinds())
 
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_unique_instances
-from hasim.simulator.stack.status.records import OperationResultRecord, OperationStartRecord
-from hasim.simulator.stack.status.service_availability import ServicePart, read_part
+from hasim.simulator.stack.status.records import KillRecord, OperationResultRecord, OperationStartRecord, TakedownRecord
+from hasim.simulator.stack.status.service_availability import ServicePart, has_same_resources, read_part
 from hasim.simulator.stack.world import Simulation
 
 
@@ -27,16 +27,31 @@ class TakedownWatch:
             if name not in self._alive and machine.on:
                 self._alive[name] = machine, [part for part in self._iter_parts() if _is_alive(part, machine)]
 
-    def update(self) -> None:
-        """Add the primitives that have died since the last call, on machines that stayed on."""
+    def update(self, describe_program: Callable[[], tuple[str, int | None]]) -> None:
+        """Add and record the primitives that have died since the last call, on machines that stayed on.
+
+        `describe_program` returns the program's command and the last signal that it sent.
+        """
         for node, (old, parts) in self._alive.items():
-            machine = self._sim.machines.get(node)
-            if machine is None or not machine.on or machine.booted != old.booted:
+            machine = self._sim.machines.get(node, old)
+            if not machine.on or machine.booted != old.booted or has_same_resources(old, machine):
                 continue
-            for part in [part for part in parts if not _is_alive(part, machine)]:
-                parts.remove(part)
+            dead = [part for part in parts if not _is_alive(part, machine)]
+            self._alive[node] = machine, [part for part in parts if part not in dead]
+            for part in sorted(dead, key=lambda part: part.id):
                 if not self._has_cluster_operated(part.id, node):
                     self.victims.append((part.id, node))
+                    # A daemon that has only lost its PID file still serves.
+                    if not part.is_serving(machine) and not self._has_kill_record(node):
+                        self._record(part.id, node, *describe_program())
+
+    def _record(self, resource: str, node: str, command: str, signal: int | None) -> None:
+        text = f"{resource} on {node} was taken down by {command}"
+        self._sim.record(TakedownRecord(self._sim.time, node, text, resource, command, signal))
+
+    def _has_kill_record(self, node: str) -> bool:
+        records = self._sim.records[self._record_count :]
+        return any(isinstance(record, KillRecord) and record.node == node for record in records)
 
     def _iter_parts(self) -> Iterator[ServicePart]:
         sim = self._sim

@@ -39,6 +39,24 @@ class KillRecord(EventRecord):
     pid: int | None = None
     died: bool = False
 
+    @property
+    def is_cluster_daemon(self) -> bool:
+        """Whether the process belongs to the cluster software."""
+        return self.pid is None
+
+
+@dataclass(frozen=True, slots=True)
+class TakedownRecord(EventRecord):
+    """A typed ``command`` took a primitive down without the cluster's knowledge, with a ``signal`` if it sent one.
+
+    It is omitted if a `KillRecord` of the same command already names the process.
+    """
+
+    kind = "takedown"
+    resource: str
+    command: str
+    signal: int | None = None
+
 
 @dataclass(frozen=True, slots=True)
 class PanicRecord(EventRecord):

@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 from hasim.core.cib import CibError, Unsupported
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.program_notes import ProgramNotes, Refusal
+from hasim.simulator.linux.programs import registry
 from hasim.simulator.linux.programs.machine_context import PowerLostError
 from hasim.simulator.linux.shell.parser import parse
 from hasim.simulator.linux.shell.redirection import RedirectionError
@@ -136,6 +137,10 @@ class _OpenRun(RunningCommand):
             case _:
                 self.status = INTERRUPTED
 
+    def describe(self) -> tuple[str, int | None]:
+        """Return the program's command, and the last signal that it has sent."""
+        return self.run.command, self.notes.signals[-1].number if self.notes.signals else None
+
     def find_refusal(self) -> Refusal | None:
         """Return why the program failed, or None if it did not."""
         reason = self.notes.refusal
@@ -162,15 +167,20 @@ class ProgramRecorder:
 
     @property
     def notes(self) -> ProgramNotes:
-        """Where the innermost running program reports. The reports of one that is not recorded are discarded."""
-        return self._open[-1].notes if self._open and not self._hidden_depth else ProgramNotes()
+        """Where the innermost running program reports. Of one that is not recorded, only a script's signals count."""
+        if not self._open or self._is_in_event:
+            return ProgramNotes()
+        current = self._open[-1]
+        if not self._hidden_depth:
+            return current.notes
+        is_script = registry.lookup(current.run.name) is None
+        return ProgramNotes(signals=current.notes.signals if is_script else [])
 
     @contextmanager
     def observe_event(self) -> Iterator[None]:
         """Enclose an event, so that neither its changes nor its programs count as those of the user."""
+        self.detect_changes()
         was_in_event = self._is_in_event  # A unit's command can wait, and so run other events.
-        if not was_in_event:
-            self._detect_changes()
         self._is_in_event = True
         self._hidden_depth += 1
         try:
@@ -179,6 +189,7 @@ class ProgramRecorder:
             self._hidden_depth -= 1
             self._is_in_event = was_in_event
             self._state = _State.capture(self._sim)
+        self.detect_changes()
 
     @contextmanager
     def observe_command(self, node: str, words: Sequence[str], *, is_function: bool) -> Iterator[RunningCommand]:
@@ -207,7 +218,7 @@ class ProgramRecorder:
             current.end_with(error)
             raise
         finally:
-            self._detect_changes()
+            self.detect_changes()
             self._open.pop()
             is_assignment = not (words or current.run.redirection or current.errors)
             if not current.has_children and not is_assignment:
@@ -227,7 +238,6 @@ class ProgramRecorder:
         return ProgramRun(node, name, tuple(arguments), sim.machines[node].dialect, sim.time / 1000, is_early=is_early)
 
     def _close(self, current: _OpenRun) -> None:
-        self._find_victims(current)  # A program such as systemctl waits until its change has taken effect.
         refusal = current.find_refusal()
         run = replace(
             current.run,
@@ -243,9 +253,9 @@ class ProgramRecorder:
         )
         self.runs.append(run)
 
-    def _detect_changes(self) -> None:
+    def detect_changes(self) -> None:
         """Attribute the changes since the last event or program to the running program."""
-        if not self._open:
+        if not self._open or self._is_in_event:
             return
         current = self._open[-1]
         old, self._state = self._state, _State.capture(self._sim)
@@ -253,10 +263,7 @@ class ProgramRecorder:
         changed = [name for name, was in old.machines.items() if not has_same_resources(was, machines.get(name, was))]
         if changed or old.others != self._state.others:
             current.has_intervened = True
-        if changed:
-            current.takedowns.watch({name: old.machines[name] for name in changed})
-            self._find_victims(current)
-
-    def _find_victims(self, current: _OpenRun) -> None:
         with BudgetPause():
-            current.takedowns.update()
+            current.takedowns.watch({name: old.machines[name] for name in changed})
+            # A program such as systemctl waits for its change to take effect, so this also runs after events.
+            current.takedowns.update(current.describe)

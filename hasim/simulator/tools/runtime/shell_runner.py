@@ -391,6 +391,8 @@ class MachineHost:
 
     def pause(self, seconds: float) -> None:
         """Advance simulated time. Raises PowerLostError if the machine is off afterward."""
+        if self._recorder:
+            self._recorder.detect_changes()  # What the program has done so far dates from before the pause.
         self.sim.wait(round(seconds * 1000))
         if not self.sim.machines[self.node].on:
             raise PowerLostError(self.node)
@@ -451,16 +453,15 @@ class MachineHost:
         real = self.tree.resolve(path)
         text = self.tree.read(real)
         name = real.rpartition("/")[2]
-        with self.sim.observe_program(self.node, [name, *arguments[1:]]):
-            if text:
-                return self._run_script(text, arguments, streams, environment, state)
-            if real == MODEL_RUNNER:
-                return run_model(self, arguments[1:], streams, environment)
-            program = registry.lookup(name)
-            if program is None:
-                raise UnsupportedSyntaxError(f"the program {path}")
-            stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
-            return self.run_program(program, arguments, stdin, streams, environment, state)
+        if text:
+            return self._run_script(text, arguments, streams, environment, state)
+        if real == MODEL_RUNNER:
+            return run_model(self, arguments[1:], streams, environment)
+        program = registry.lookup(name)
+        if program is None:
+            raise UnsupportedSyntaxError(f"the program {path}")
+        stdin = streams.stdin.read() if arguments[0].rpartition("/")[2] in _READS_INPUT else streams.stdin.peek()
+        return self.run_program(program, arguments, stdin, streams, environment, state)
 
     def run_program(
         self,

@@ -349,7 +349,7 @@ def _deliver(context: MachineContext, pid: int, signal: int) -> bool:
     process = context.machine.find_process(pid)
     if process is None:
         return False
-    if pid != 1:
+    if pid != 1 and signal:
         context.notes.signals.append(SentSignal(signal, process.name, pid))
         send(context.sim, context.node, pid, signal)
         context.check_power()
