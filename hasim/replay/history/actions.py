@@ -10,9 +10,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 from hasim.core.settings import get_settings
-from hasim.replay.history.effects import Effect, list_effects
+from hasim.replay.history.effects import Effect
 from hasim.replay.history.kinds import EffectCategory, EffectKind
 from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
+from hasim.replay.history.step_effects import list_effects
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import (
     CALL_KEY,

@@ -15,9 +15,12 @@ from hasim.core.cib import Cib
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
-from hasim.replay.history.effects import MAX_COMMAND_MS, Effect, classify_reset, list_effects
+from hasim.replay.history.cib_effects import MAX_COMMAND_MS
+from hasim.replay.history.effects import Effect
 from hasim.replay.history.kinds import EffectKind, OutcomeKind
+from hasim.replay.history.machine_effects import classify_reset
 from hasim.replay.history.record_fields import is_requested_by_admin, is_requested_by_cluster, strip_instance_number
+from hasim.replay.history.step_effects import list_effects
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.partitions import is_link_fault
 from hasim.replay.log.steps import Step

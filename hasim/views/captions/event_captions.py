@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY
-from hasim.replay.history.effects import classify_reset
 from hasim.replay.history.episodes import Episode
+from hasim.replay.history.machine_effects import classify_reset
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.storage.drbd import SplitBrainRecord
 from hasim.simulator.stack import World

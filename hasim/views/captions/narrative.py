@@ -7,9 +7,10 @@ from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final
 
-from hasim.replay.history.effects import Effect, list_effects
+from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import LIFETIME_END, Episode, list_episodes
 from hasim.replay.history.kinds import EffectKind
+from hasim.replay.history.step_effects import list_effects
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord, TransitionRecord
