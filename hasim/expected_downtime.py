@@ -30,7 +30,8 @@ from hasim.core.roles import Role
 from hasim.i18n import join_sentences, translate
 from hasim.i18n.display import display_text
 from hasim.replay.dataframes import build_frame
-from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.setting_changes import COMMAND, NODE_COUNT, SettingChange
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.replay import Replay

@@ -1665,7 +1665,8 @@ class Session(Replay):
         []
         """
         from hasim.comparison import Comparison
-        from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+        from hasim.replay.editing.alternative import AlternativeBuilder
+        from hasim.replay.editing.setting_changes import SettingChange
         from hasim.views.comparison import create_quorum_trial
 
         builder = AlternativeBuilder(self, [SettingChange(name, value, resource) for name, value in settings.items()])

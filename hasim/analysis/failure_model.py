@@ -9,7 +9,8 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.errors import SessionError
 from hasim.i18n import translate
-from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.setting_changes import SettingChange
 from hasim.replay.history.state_sampling import SampledConfiguration, StateSample
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.board_actions import build_command

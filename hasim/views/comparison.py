@@ -13,9 +13,10 @@ from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
 from hasim.i18n.display import format_duration, format_seconds, truncate
-from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange, get_alternative_settings
+from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.observation import observe_runs
+from hasim.replay.editing.setting_changes import COMMAND, SettingChange, get_alternative_settings
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline, sum_periods

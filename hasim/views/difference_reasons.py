@@ -17,8 +17,8 @@ from hasim.explain.live.reactions import ReactionExplainer, add_reaction
 from hasim.explain.live.subject import explain_subject
 from hasim.explain.live.wording import Clause
 from hasim.i18n import format_list, join_sentences, translate
-from hasim.replay.editing.alternative import SettingChange
 from hasim.replay.editing.divergence import Branch
+from hasim.replay.editing.setting_changes import SettingChange
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.timeline import FailCountChange, Timeline

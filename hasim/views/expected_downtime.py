@@ -11,7 +11,7 @@ from hasim.analysis.markov_chain import TOLERANCE, CauseTotal, MarkovChain, Solu
 from hasim.analysis.outage_causes import OutageCause
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_downtime_parts, format_duration, format_seconds
-from hasim.replay.editing.alternative import COMMAND, NODE_COUNT, SettingChange, get_alternative_settings
+from hasim.replay.editing.setting_changes import COMMAND, NODE_COUNT, SettingChange, get_alternative_settings
 from hasim.simulator.stack import World
 from hasim.views.comparison import format_change, format_setting
 

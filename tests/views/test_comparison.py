@@ -97,8 +97,8 @@ def test_moment_of_failure_is_not_credited_to_setting() -> None:
     session.settle()
     comparison = session.what_if(command="sleep 4")
     old, new = comparison.summary()["downtime"]
-    assert abs(new - old) > 1
-    assert "only by chance" in comparison.explanation
+    assert new == pytest.approx(old, abs=0.01)
+    assert "No difference" in comparison.explanation
 
 
 def test_address_that_moves_is_preferred_to_clone_that_failed() -> None:

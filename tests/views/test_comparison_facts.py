@@ -8,8 +8,9 @@ import pytest
 
 from hasim import Cluster, Session
 from hasim.i18n.display import format_duration
-from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.observation import observe_runs
+from hasim.replay.editing.setting_changes import SettingChange
 from hasim.views.comparison import ComparisonWriter
 from hasim.views.timeline_blocks import build_blocks
 from tests.support import generate_seeds

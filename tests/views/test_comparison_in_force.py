@@ -12,7 +12,8 @@ from hasim.course.lessons.compiled import LESSONS
 from hasim.course.lessons.demos import build_demo
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.i18n import split_sentences, translate
-from hasim.replay.editing.alternative import AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.setting_changes import SettingChange
 from hasim.replay.sandbox import hide_history
 from tests.support import generate_seeds
 from tests.support.stories import agree, make_story, measure, play

@@ -15,8 +15,9 @@ from hasim.core.cib.duration import read_duration
 from hasim.course.activities.task import Task
 from hasim.course.goals.conditions import FaultTrial
 from hasim.i18n import translate
-from hasim.replay.editing.alternative import COMMAND, AlternativeBuilder, SettingChange
+from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.config_editor import ConfigEditor
+from hasim.replay.editing.setting_changes import COMMAND, SettingChange
 from hasim.replay.editing.settings import FENCE_DELAY_SECONDS
 from hasim.replay.history.actions import describe_action
 from hasim.replay.sandbox import hide_history, simulate

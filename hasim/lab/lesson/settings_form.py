@@ -9,7 +9,7 @@ from hasim.core.settings import SettingSpec, get_settings
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.widgets.base import set_disabled, set_options
-from hasim.replay.editing.alternative import list_possible_values
+from hasim.replay.editing.setting_changes import list_possible_values
 from hasim.replay.editing.settings import read_setting
 from hasim.session import Session
 from hasim.views.comparison import format_value

@@ -9,15 +9,15 @@ from typing import Any, Final, NamedTuple
 from hasim.comparison import Comparison
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
-from hasim.replay.editing.alternative import (
+from hasim.replay.editing.alternative import AlternativeBuilder
+from hasim.replay.editing.observation import observe_runs
+from hasim.replay.editing.setting_changes import (
     COMMAND,
-    AlternativeBuilder,
     SettingChange,
     get_alternative_settings,
     list_actual_values,
     list_possible_values,
 )
-from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.session import Session, SessionError

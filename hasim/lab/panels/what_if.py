@@ -21,7 +21,7 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
-from hasim.replay.editing.alternative import COMMAND, get_alternative_settings, list_actual_values
+from hasim.replay.editing.setting_changes import COMMAND, get_alternative_settings, list_actual_values
 from hasim.session import Session
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.diagram.mechanism_labels import serialize_settings

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from hasim.replay.editing.alternative import AlignedAction
+from hasim.replay.editing.repetition import AlignedAction
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.replay import Replay

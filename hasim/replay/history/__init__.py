@@ -2,7 +2,8 @@
 
 ================ ==========================================================
 actions          What the user did
-effects          What an input changed, from the worlds before and after it
+step_effects     What an input changed, as `effects.Effect` objects
+*_effects        Its parts: faults, machines, and the configuration
 episodes         What set the cluster off, and what it did
 state_sampling   What is down at a moment
 outage_phases    Where the downtime went

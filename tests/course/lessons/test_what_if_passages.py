@@ -10,7 +10,7 @@ from hasim.course.lessons.cell_kinds import classify_cell
 from hasim.course.lessons.checkpoints import get_builtin_path, parse_cells
 from hasim.i18n import translate
 from hasim.lab import demo
-from hasim.replay.editing.alternative import get_alternative_settings
+from hasim.replay.editing.setting_changes import get_alternative_settings
 from hasim.session import Session
 from tests.support import ROOT
 

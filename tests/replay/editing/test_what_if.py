@@ -14,7 +14,7 @@ from hasim.core.settings import get_settings
 from hasim.course.lessons import checkpoints
 from hasim.i18n import translate
 from hasim.lab import Board
-from hasim.replay.editing.alternative import get_alternative_settings, list_actual_values, list_possible_values
+from hasim.replay.editing.setting_changes import get_alternative_settings, list_actual_values, list_possible_values
 from hasim.session import SessionError
 from tests.support import generate_seeds
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from hasim import Session
-from hasim.simulator.linux.process import CONT, STOP
+from hasim import Cluster, Session
+from hasim.simulator.linux.process import CONT, STOP, TERM
 from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.runtime.shell_runner import has_line_failed, has_lost_connection
 
@@ -73,3 +73,21 @@ def test_skipped_commands_are_recorded():
 def test_only_a_machine_that_goes_down_loses_the_connection():
     assert has_lost_connection(run("ssh node2 reboot -f 2>&1"))
     assert not has_lost_connection(run("echo closed by remote host >&2"))
+
+
+def test_takedown_of_any_resource_is_an_event():
+    cluster = Cluster(3)
+    cluster.add_resource("web")
+    known, time = len(cluster.records()), cluster.time
+    cluster.kill("web")
+    record = cluster.records()[known]
+    assert (record.kind, record.resource, record.node) == ("takedown", "web", "node1")
+    assert time < record.time / 1000 == cluster.downtime("web")["start"].iloc[-1]
+
+
+def test_takedown_names_its_command_and_signal():
+    session = Session("tutorial")
+    session.run("node2", "sleep 3; ssh node1 pkill httpd")
+    (record,) = (record for record in session.records() if record.kind == "takedown")
+    assert (record.resource, record.node, record.command, record.signal) == ("httpd", "node1", "pkill", TERM)
+    assert record.time == 3200
