@@ -41,6 +41,8 @@ MEMORY_LIMIT_MB = 384
 """The memory limit per session. A real session takes about 50 MB."""
 TIMEOUT_FACTOR = 20
 """The wall-clock timeout as a multiple of the CPU time limit, which allows for a busy machine."""
+MAX_PRELOADED_TASKS = 24
+"""Each takes about 3 MB, which every child inherits and which counts toward its memory limit."""
 GC_THRESHOLD = 20_000
 """A replay allocates many objects that stay in use, so frequent garbage collection only costs time."""
 WORKER_SCRIPT = (
@@ -127,6 +129,7 @@ def serve(options_json: str) -> None:
         for name in list_graded_ids(lesson)
     }
     counts: Counter[str] = Counter()
+    preloaded_count = 0
     modules: list[str] = []
     for line in sys.stdin.buffer:
         name, text, timeout = json.loads(line)
@@ -134,8 +137,12 @@ def serve(options_json: str) -> None:
             for module in modules:  # hasim imports much on first use, and the next child should not have to.
                 import_module(module)
             counts[name] += 1
-            if counts[name] == 2:  # For a single attempt, this would only add work.
-                _load_task(name, find_newest_table(own_lessons, name), options)
+            # For a single attempt, loading the task would only add work.
+            if counts[name] == 2 and preloaded_count < MAX_PRELOADED_TASKS:
+                table = find_newest_table(own_lessons, name)
+                if table and "ask" not in table:  # A question has no reference clusters.
+                    preloaded_count += 1
+                    _load_task(name, table, options)
             gc.freeze()  # Otherwise, the garbage collector of each child would copy the shared memory.
         grade, modules = _grade_in_child(text, files.get(name, ""), options, timeout)
         output.write(json.dumps(asdict(grade)).encode() + b"\n")
