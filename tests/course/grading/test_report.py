@@ -13,6 +13,7 @@ from hasim.course.grading.feedback_pages import name_pages
 from hasim.course.grading.gradebook import LearnerGrades
 from hasim.course.grading.report import ClassReport
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
+from hasim.course.lessons.selections import list_test_ids
 from hasim.replay.files.autosave_journal import ATTEMPT_KEY
 
 TASK, INCIDENT = "failover/bring-back", "incidents/no-failover"
@@ -137,3 +138,13 @@ def test_exercise_counts_toward_the_maximum_only_if_someone_has_worked_on_it(lin
     submit(tmp_path / "ann.ipynb", [play([CLEANUP])], {})
     submit(tmp_path / "bob.ipynb", [incident.dumps()], {})
     assert list(grade_submissions(tmp_path).max_points) == ([TASK, INCIDENT] if lines else [TASK])
+
+
+def test_short_test_is_reported_apart_from_the_homework() -> None:
+    grades = [SessionGrade("", name, done=name.startswith("after/"), is_quiz=True) for name in list_test_ids()]
+    report = ClassReport([LearnerGrades("ann", tuple(grades)), LearnerGrades("bo")], GradingOptions())
+    assert report.wrong_answers().empty
+    assert report.short_test().drop(columns="question").sum().tolist() == [0, 8, 8, 8]
+    _, section = report.to_html().split('id="test"')
+    assert "0% correct before the course and 100% after it" in section
+    assert ("ann</th><td>0%</td><td>100%</td>" in section, "bo</th>" in section) == (True, False)
