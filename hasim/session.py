@@ -2045,7 +2045,7 @@ class Session(Replay):
     def loads(cls, text: str, progress: Callable[[int, int], None] | None = None) -> Session:
         """Replay the text of a session file.
 
-        The total work is limited, so that an untrusted file cannot run indefinitely.
+        A session has the same size limit here as while it is built, so whatever `dumps` returns can be loaded.
 
         Parameters
         ----------
@@ -2100,7 +2100,7 @@ class Session(Replay):
 
     @classmethod
     def load(cls, path: str | PathLike[str]) -> Session:
-        """Replay a session file; see `loads`.
+        """Replay a session file, with a progress line if that takes long; see `loads`.
 
         Parameters
         ----------
@@ -2123,7 +2123,10 @@ class Session(Replay):
         --------
         save : Write a session file, with an example.
         """
-        session = cls.loads(read_text(str(path), cut=True))
+        from hasim.views.progress import show_replay_progress
+
+        with show_replay_progress("en") as progress:
+            session = cls.loads(read_text(str(path), cut=True), progress)
         session._restrict_mode(read_allowed_mode([str(path)]))
         return session
 

@@ -70,9 +70,11 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
 
 @pytest.fixture(autouse=True)
 def reset_notebook_record() -> None:
-    """Start each test without the attempts, answers, and activities of earlier tests."""
+    """Start each test without the attempts, answers, edition, and activities of earlier tests."""
     if module := sys.modules.get("hasim.lab.record"):
         module.RECORD.reset()
+    if module := sys.modules.get("hasim.course.lessons.notebooks"):
+        module.OPEN_NOTEBOOK.edition = None
     if module := sys.modules.get("hasim.course.lessons.registry"):
         module._registered.clear()
 

@@ -9,12 +9,11 @@ import re
 import signal
 from argparse import Namespace
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext, suppress
-from importlib.metadata import PackageNotFoundError, version
-from itertools import count, product
+from contextlib import contextmanager, nullcontext
+from itertools import count
 from pathlib import Path
 from tempfile import TemporaryFile
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from hasim.cli.arguments import CommandParser
@@ -25,17 +24,15 @@ from hasim.cli.console import (
     report_read_errors,
     report_write_errors,
 )
-from hasim.course.learner.copies import parse_copy
-from hasim.course.learner.record import DONE_PREFIX, find_record_data
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify_cell
 from hasim.course.lessons.compiled import LESSONS, Edition
 from hasim.course.lessons.navigation import INDEX_NOTEBOOK, recommend_lesson
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
-from hasim.course.lessons.progress import count_progress
+from hasim.course.lessons.saved_lessons import NOTEBOOK_PATTERN, read_saved_lessons
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
 from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
-from hasim.i18n import LANGUAGES, translate
+from hasim.i18n import translate
 from hasim.importers import ConfigImportError, parse_config
 from hasim.replay.files.share_link import is_link
 from hasim.replay.log.inputs import parse_session_file
@@ -55,8 +52,6 @@ NO_LANGUAGE_SERVERS_OPTION = "--LanguageServerManager.autodetect=False"
 """The search for language servers runs npm in a thread that can outlive the server."""
 SINGLE_KERNEL_OPTION = "--KernelSpecManager.allowed_kernelspecs=python3"
 """A notebook could otherwise name a kernel that imports modules from its folder."""
-SAFE_JUPYTERLAB = (4, 7, 0)
-"""Some earlier versions trust a crafted notebook when it is saved, and run its script after the next reload."""
 SESSION_SUFFIXES = (".jsonl", ".jsonl.gz", ".jsonl.bz2")
 
 EXAMPLES = (
@@ -105,10 +100,11 @@ def run(args: Namespace) -> ExitStatus:
     report = notebooks.copy_lessons(folder)
     edition = Edition(lang, args.tools or CRM)
     source = args.cib or args.configure
-    if not (args.lesson or source):
-        edition, lesson = _find_lesson_in_progress(folder, args.lang, args.tools) or (edition, lesson)
-        lang = edition.lang
     notebook = Path(str(edition), f"{lesson}.ipynb")
+    if not (is_session or source):
+        wanted = lesson if args.lesson else ""
+        edition, notebook = _find_work(folder, wanted, args.lang, args.tools) or (edition, notebook)
+        lang = edition.lang
     if report.failed:
         _report_copy_failure(report, folder, notebook, lang)
     if source:
@@ -120,46 +116,29 @@ def run(args: Namespace) -> ExitStatus:
     return ExitStatus.OK
 
 
-class StartedNotebook(NamedTuple):
-    """A notebook with finished cards. `changed_at` is the time of its last work in Unix seconds."""
+def _find_work(folder: Path, lesson: str, lang: str | None, tools: str | None) -> tuple[Edition, Path] | None:
+    """Return the edition and the notebook in which to continue a lesson, or None if the learner has no work yet.
 
-    changed_at: float
-    edition: Edition
-    name: str
-    done_keys: list[str]
-
-
-def _find_lesson_in_progress(folder: Path, lang: str | None, tools: str | None) -> tuple[Edition, str] | None:
-    """Return the edition that was used last and the name of its notebook to continue, or None if no card is done.
-
-    `lang` and `tools` restrict the editions. After the last lesson, the course index takes its place.
+    `lang` and `tools` restrict the editions. Without `lesson`, it is the lesson in progress, or the course index after
+    the last one. A lesson that has not been started opens in the edition that was used last.
     """
-    started = []
-    for edition in map(Edition._make, product(LANGUAGES, (CRM, PCS))):
-        if lang in (None, edition.lang) and tools in (None, edition.tools):
-            started += _list_started_notebooks(folder, edition)
+    paths = [*folder.glob(NOTEBOOK_PATTERN), *folder.glob(f"[!.]*/{NOTEBOOK_PATTERN}")]
+    started = [
+        saved
+        for saved in read_saved_lessons(paths)
+        if saved.has_work and lang in (None, saved.edition.lang) and tools in (None, saved.edition.tools)
+    ]
     if not started:
         return None
-    edition = max(started).edition
-    oldest_first = sorted(notebook for notebook in started if notebook.edition == edition)
-    lesson = recommend_lesson(LESSONS, [key for notebook in oldest_first for key in notebook.done_keys])
-    if lesson is None:
-        return edition, Path(INDEX_NOTEBOOK).stem
-    # The learner may have renamed the notebook, in which case a blank one has the lesson's name.
-    names = [notebook.name for notebook in oldest_first if count_progress(lesson, notebook.done_keys).done]
-    return edition, names[-1] if names else lesson.name
-
-
-def _list_started_notebooks(folder: Path, edition: Edition) -> list[StartedNotebook]:
-    started = []
-    for path in (folder / str(edition)).glob("[!.]*.ipynb"):
-        with suppress(OSError, ValueError, RecursionError):  # Damaged files must not keep the learner from the lessons.
-            notebook = json.loads(read_bytes(str(path), regular_only=True))
-            record = parse_copy(find_record_data(notebook)).record
-            if done_keys := list(record.select(DONE_PREFIX).answers):
-                changed_at = record.changed_at or path.stat().st_mtime
-                started.append(StartedNotebook(changed_at, edition, path.stem, done_keys))
-    return started
+    edition = ([saved for saved in started if saved.done_keys] or started)[-1].edition
+    if not lesson:
+        started = [saved for saved in started if saved.edition == edition]
+        following = recommend_lesson(LESSONS, [key for saved in started for key in saved.done_keys])
+        lesson = following.name if following else Path(INDEX_NOTEBOOK).stem
+    for saved in reversed(started):
+        if saved.name == lesson:
+            return saved.edition, saved.path.relative_to(folder)
+    return edition, Path(str(edition), f"{lesson}.ipynb")
 
 
 def _report_copy_failure(report: notebooks.LessonCopyReport, folder: Path, notebook: Path, lang: str) -> None:
@@ -268,7 +247,6 @@ def _build_notebook(code: str) -> dict[str, Any]:
 
 def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) -> None:
     """Run JupyterLab on `folder` with the notebook open until it is stopped. Raise `CommandError` if it fails."""
-    _warn_about_old_jupyterlab(lang)
     for name in ("JUPYTER_CONFIG_PATH", "JUPYTER_PATH"):
         os.environ[name] = os.pathsep.join(filter(None, [str(SETTINGS), os.environ.get(name)]))
     with nullcontext() if verbose else _hide_log(lang):
@@ -279,14 +257,6 @@ def open_lab(folder: Path, notebook: Path, lang: str, *, verbose: bool = False) 
         signal.signal(signal.SIGINT, lambda *_: server.stop(from_signal=True))
         server.start()
     print("\n" + translate("launch.stopped", lang))
-
-
-def _warn_about_old_jupyterlab(lang: str) -> None:
-    with suppress(PackageNotFoundError):  # Starting the server reports this.
-        installed = version("jupyterlab")
-        if tuple(map(int, re.findall(r"\d+", installed))) < SAFE_JUPYTERLAB:
-            safe = ".".join(map(str, SAFE_JUPYTERLAB))
-            print_error(translate("launch.old_jupyterlab", lang, installed=installed, safe=safe))
 
 
 def _create_server(folder: Path, notebook: Path) -> ServerApp:

@@ -23,6 +23,7 @@ from hasim.session import ReplayError, Session, SessionError
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.status.cluster_status import read_unsimulated_settings
 from hasim.simulator.stack.support.settings import format_setting_warnings
+from hasim.views.progress import show_replay_progress
 
 EXAMPLES = (
     "hasim play session.jsonl",
@@ -40,7 +41,8 @@ def run(args: Namespace) -> ExitStatus:
     """Print the transcript of the session, or its steps as JSON."""
     with report_read_errors(args.session, SessionError, ValueError):
         try:
-            session = Session.loads(read_session_text(args.session))
+            with show_replay_progress("en") as progress:
+                session = Session.loads(read_session_text(args.session), progress)
         except ReplayError as error:
             if not args.json:
                 _print_transcript(error.partial_session)

@@ -20,7 +20,8 @@ if TYPE_CHECKING:
     from hasim.course.lessons.notebooks import language
     from hasim.lab.board import Board
     from hasim.lab.extensions import install_extensions
-    from hasim.lab.lesson.course import show_progress, start_lesson, switch_cluster
+    from hasim.lab.lesson.course import start_lesson, switch_cluster
+    from hasim.lab.lesson.course_index import show_progress
     from hasim.lab.lesson.demo import demo, demo_notes
     from hasim.lab.lesson.exercise import exercise
     from hasim.lab.lesson.import_cluster import import_cluster
@@ -59,7 +60,7 @@ _MODULES = {
     "language": "hasim.course.lessons.notebooks",
     "Board": "hasim.lab.board",
     "install_extensions": "hasim.lab.extensions",
-    "show_progress": "hasim.lab.lesson.course",
+    "show_progress": "hasim.lab.lesson.course_index",
     "start_lesson": "hasim.lab.lesson.course",
     "switch_cluster": "hasim.lab.lesson.course",
     "demo": "hasim.lab.lesson.demo",

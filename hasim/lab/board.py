@@ -146,11 +146,14 @@ class Board(widgets.Box):  # type: ignore[misc]
         kernel.activate(view)
         # The page is rerunning the cell to restore the notebook, so resume without asking.
         if DOCK.resuming and controller.autosave:
-            controller.autosave.resume(progress=lambda done, total: None)
+            controller.autosave.resume()
+        if DOCK.resuming:
+            DOCK.restore_board(view)
         controller.refresh()
         self._counted_session, self._counted_world = self.session, self.session.world
         controller.observe(self._update_revision, "revision")
         DOCK.add(view)
+        controller.observe(lambda _: DOCK.save_board(view), ["selected", "followed", "scored", "uncommitted"])
         if is_batch_run():
             call_after_cell(self._embed_picture)
 

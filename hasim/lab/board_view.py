@@ -49,6 +49,8 @@ class BoardView:
         self.cluster_widget.add_class("hasim-diagram-pane")
         self.is_wide = False
         """Whether the dock takes most of the window while it shows this Board."""
+        self.is_task = False
+        """Whether `title` is the name of a task."""
         self.animator = ClusterAnimator(self.cluster_widget, controller.lang)
         self._log = widgets.HTML().add_class("hasim-output")
         self._listener = InputListener(self.name, HANDLED_KEYS, self._handle_input)

@@ -5,13 +5,18 @@ Front ends without the extension show each Board in the output of a cell; see `h
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import TypedDict
 from weakref import WeakValueDictionary
 
+from hasim.course.learner.screen import SavedBoard
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.board_view import BoardView
 from hasim.lab.notebook import PAGE, get_cell_id, get_request_metadata, send_to_page
+from hasim.lab.record import RECORD
+from hasim.replay.log.admin_node import read_resources
 
 COMM_TARGET = "hasim.dock"
 """The name of the comm, which the page listens for."""
@@ -20,13 +25,14 @@ PLACEHOLDER_MIME_TYPE = "application/vnd.hasim.placeholder+json"
 
 
 class DockedBoard(TypedDict):
-    """A tab of the dock. `model` is the ID of the Board's widget, and `cell` that of the cell that created it."""
+    """A tab of the dock. `model` is the ID of the Board's widget."""
 
     key: str
     title: str
     model: str
     lang: str
-    cell: str
+    is_task: bool
+    """Whether the tab is shown even if it is the only one, because it names the task."""
 
 
 class DockState(TypedDict):
@@ -53,17 +59,29 @@ class BoardPlaceholder(TypedDict):
 
 
 class BoardDock:
-    """The collection of docked Boards. The most recently used Board is in front."""
+    """The collection of docked Boards. The most recently used Board is in front.
+
+    Their order, their selections, and the cells that use them are kept only in the notebook's record.
+    """
 
     def __init__(self) -> None:
         self._views: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
         self._front = ""
-        self._cells: dict[str, str] = {}
+        self._is_resuming = False
 
     @property
     def resuming(self) -> bool:
         """Whether new Boards resume the saved session of their cell."""
-        return get_request_metadata().get("hasim_resuming") is True
+        return self._is_resuming or get_request_metadata().get("hasim_resuming") is True
+
+    @contextmanager
+    def resume(self) -> Iterator[None]:
+        """Let the Boards that a block creates resume, as those of a cell do if the page asks for it."""
+        self._is_resuming = True
+        try:
+            yield
+        finally:
+            self._is_resuming = False
 
     def add(self, view: BoardView) -> None:
         """Add a Board in front, replacing any Board with the same title from an earlier run of its cell."""
@@ -71,14 +89,52 @@ class BoardDock:
             if other is not view and other.title == view.title:
                 del self._views[key]
         self._views[view.name] = view
+        self.save_board(view)
         self._bring_to_front(view)
 
     def remove(self, view: BoardView) -> None:
         """Remove a Board that is shown elsewhere."""
         self._views.pop(view.name, None)
-        if self._front == view.name:
-            self._front = next(reversed(list(self._views)), "")
+        if self._front == view.name and self._views:
+            previous = list(self._views.values())[-1]
+            self._front = previous.name
+            if RECORD.screen["front"] == view.title:
+                RECORD.update_screen(RECORD.screen | {"front": previous.title})
+        elif self._front == view.name:
+            self._front = ""
         self.send_state()
+
+    def save_board(self, view: BoardView) -> None:
+        """Note in the record that a Board is open, and what is selected on it."""
+        controller = view.controller
+        boards = {board["title"]: board for board in RECORD.screen["boards"]}
+        boards[view.title] = SavedBoard(
+            title=view.title,
+            cell=view.cell_id,
+            selected=controller.selected,
+            followed=controller.followed,
+            scored=controller.scored,
+            uncommitted=list(controller.uncommitted),
+        )
+        RECORD.update_screen(RECORD.screen | {"boards": list(boards.values())})
+
+    def restore_board(self, view: BoardView) -> None:
+        """Give a resumed Board the selections that the record has for it."""
+        saved = next((board for board in RECORD.screen["boards"] if board["title"] == view.title), None)
+        if saved is None:
+            return
+        controller = view.controller
+        resources = read_resources(controller.session.world)
+        for name in ("selected", "followed", "scored"):
+            if saved[name] in resources:
+                setattr(controller, name, saved[name])
+        controller.uncommitted = tuple(saved["uncommitted"])
+        controller.has_lost_lines = bool(saved["uncommitted"])
+
+    def find_used_board(self, cell_id: str) -> BoardView | None:
+        """Return the docked Board that a cell used last."""
+        title = RECORD.screen["cells"].get(cell_id)
+        return next((view for view in self._views.values() if view.title == title), None)
 
     def show(self, view: BoardView) -> None:
         """Bring a Board to the front, unless it was replaced or merely shares the front Board's session."""
@@ -96,25 +152,32 @@ class BoardDock:
 
     def _bring_to_front(self, view: BoardView) -> None:
         """Put a Board in front, note that the running cell uses it, and tell the page if either is new."""
-        cell_id = get_cell_id()
-        has_cell_switched = bool(cell_id) and self._cells.get(cell_id) != view.name
-        if has_cell_switched:
-            self._cells[cell_id] = view.name
-        if has_cell_switched or self._front != view.name:
-            self._front = view.name
+        before = screen = RECORD.screen
+        if cell_id := get_cell_id():
+            screen = screen | {"cells": screen["cells"] | {cell_id: view.title}}
+        if not self.resuming:
+            screen = screen | {"front": view.title}
+        RECORD.update_screen(screen)
+        if screen != before or self._front != view.name:
+            # The Boards that come back one by one stay behind the one that was left in front.
+            if view.title == screen["front"] or self._front not in self._views:
+                self._front = view.name
             self.send_state()
 
     def get_state(self) -> DockState:
         """Return the state of the dock in the form that the page receives."""
+        positions = {board["title"]: index for index, board in enumerate(RECORD.screen["boards"])}
+        views = sorted(self._views.values(), key=lambda view: positions.get(view.title, len(positions)))
+        keys = {view.title: view.name for view in views}
         boards: list[DockedBoard] = [
             {
-                "key": key,
+                "key": view.name,
                 "title": self._get_tab_title(view),
                 "model": view.widget.model_id,
                 "lang": view.controller.lang,
-                "cell": view.cell_id,
+                "is_task": view.is_task,
             }
-            for key, view in self._views.items()
+            for view in views
             if view.widget.comm is not None  # Skip closed Boards.
         ]
         front = self._views.get(self._front)
@@ -123,7 +186,7 @@ class BoardDock:
             "front": self._front,
             "large": front is not None and front.controller.large,
             "wide": front is not None and front.is_wide,
-            "cells": {cell: key for cell, key in self._cells.items() if key in self._views},
+            "cells": {cell: keys[title] for cell, title in RECORD.screen["cells"].items() if title in keys},
             "has_boards": kernel.has_opened_board(),
         }
 

@@ -142,6 +142,13 @@ def reopen_board(cell_id: str) -> None:
         kernel.CURRENT.lesson.reopen_board(cell_id)
 
 
+def finish_resuming(cell_id: str) -> None:
+    """Activate the Board of a cell, which was in front when the notebook was left."""
+    for view in tuple(kernel.VIEWS):
+        if view.cell_id == cell_id:
+            DOCK.activate(view)
+
+
 def follow_text(key: str) -> None:
     """Show the Board of the text in view.
 
@@ -197,6 +204,7 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
         choose_board,
         connect,
         dismiss_backup,
+        finish_resuming,
         follow_text,
         keep_replaced_notebook,
         mark_saved,

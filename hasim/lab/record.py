@@ -38,6 +38,7 @@ from hasim.course.learner.record import (
     RecordData,
     compute_digest,
 )
+from hasim.course.learner.screen import Screen, has_choices
 from hasim.host_files import HIDDEN_FOLDER, read_text
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
 from hasim.lab.notebook import display_output, send_to_page
@@ -116,6 +117,7 @@ class RecordKeeper:
             copies[loose] = _dump(loose.record)
 
         choice = choose_record(notebook, list(copies))
+        saved_screen = notebook.record.screen
         is_replaced = self._adopt(choice.chosen.record)
         if is_replaced:
             self._pages = []
@@ -123,7 +125,8 @@ class RecordKeeper:
         self._saved = notebook.claimed if notebook.is_damaged else notebook.record.changes
         self.is_connected = True
         self._store_choice(choice, copies | {notebook: saved_json})
-        self._send(has_record=choice.chosen is not notebook or notebook.is_damaged, is_replaced=is_replaced)
+        has_news = choice.chosen is not notebook or notebook.is_damaged or self.screen != saved_screen
+        self._send(has_record=has_news, is_replaced=is_replaced)
 
     def mark_saved(self, version: object) -> None:
         """Note that the page has saved a version of the record in the notebook's file."""
@@ -175,6 +178,8 @@ class RecordKeeper:
         if is_replaced:
             self.generation += 1
             self._is_in_use = False
+        elif self._is_in_use:  # The kernel's Boards stay.
+            record.screen = self.screen
         if record.changes != self._record.changes:
             self._writer = create_id()  # The counts of the previous ID must not be used a second time.
         self._record = record
@@ -270,6 +275,10 @@ class RecordKeeper:
             return file_text
         return self._record.sessions.get(key, "")
 
+    def list_sessions(self) -> list[str]:
+        """List the keys of the Boards' sessions."""
+        return list(self._record.sessions)
+
     def update_session(self, key: str, text: str) -> None:
         """Store the current session file of a Board."""
         self._is_in_use = True
@@ -281,6 +290,18 @@ class RecordKeeper:
             record.sessions[key] = text
         if before != (record.sessions.get(key), record.large_sessions.get(key)):
             self._publish(key)
+
+    @property
+    def screen(self) -> Screen:
+        """The Boards that are open, or that were when the notebook was left. It must not be modified."""
+        return self._record.screen
+
+    def update_screen(self, screen: Screen) -> None:
+        """Replace the screen. The journal gets it with the next change to the work."""
+        if screen != self.screen:
+            self._record.screen = screen
+            if self.is_connected and not (self._batch_depth and self._has_changed):
+                self._send(has_record=True)
 
     @contextmanager
     def batch(self) -> Iterator[None]:
@@ -340,9 +361,10 @@ class RecordKeeper:
             folder.write_journal(self._writer, self._record, self._saved, self._pages)
 
     def _send(self, *, has_record: bool = False, is_replaced: bool = False) -> None:
+        is_worth_storing = not self._record.is_empty or has_choices(self.screen)
         message: RecordMessage = {
             "pages": list(self._pages),
-            "record": self._record.to_json() if has_record and not self._record.is_empty else None,
+            "record": self._record.to_json() if has_record and is_worth_storing else None,
             "is_replaced": is_replaced,
             "backup": self._notice,
         }

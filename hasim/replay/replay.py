@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
@@ -15,7 +16,7 @@ from hasim.core.durations import Duration, read_seconds
 from hasim.core.errors import SessionError, check_name
 from hasim.i18n import translate
 from hasim.i18n.display import display_text, format_duration
-from hasim.replay.files.autosave_journal import has_same_start
+from hasim.replay.files.autosave_journal import ReplacedSession, has_same_start
 from hasim.replay.log.board_actions import resolve_input
 from hasim.replay.log.fault_arguments import check_crash_loop
 from hasim.replay.log.inputs import (
@@ -32,6 +33,7 @@ from hasim.replay.log.inputs import (
     parse_input,
     parse_session_file,
 )
+from hasim.replay.log.size import SessionSize, SessionSizeError, measure_work
 from hasim.replay.log.steps import (
     Step,
     count_initial,
@@ -40,7 +42,7 @@ from hasim.replay.log.steps import (
     merge_ticks,
     run_step,
 )
-from hasim.replay.state import ReplayMismatch, ReplayState
+from hasim.replay.state import Adoption, ReplayMismatch, ReplayState
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.status import cluster_status
 from hasim.simulator.stack.status.cluster_status import ClusterStatus
@@ -53,6 +55,9 @@ if TYPE_CHECKING:
     from hasim.replay.history.state_sampling import StateSampler
     from hasim.replay.history.timeline import Timeline
     from hasim.simulator.engine import EventRecord
+
+MAX_SAVED_ADOPTIONS = 5
+"""The number of adoptions in a row that can still be undone in a new kernel. Each saves a whole session."""
 
 
 class Replay:
@@ -106,6 +111,10 @@ class Replay:
     def _allowed_mode(self) -> int:
         return self._state.options.allowed_mode
 
+    @property
+    def _size(self) -> SessionSize:
+        return self._state.steps[-1]._size if self._state.steps else self._state.initial_size
+
     def _restrict_mode(self, allowed_mode: int) -> None:
         """Limit the permissions of the files that are saved from this session."""
         self._state.options = replace(self._state.options, allowed_mode=self._allowed_mode & allowed_mode)
@@ -128,7 +137,6 @@ class Replay:
         return {"text": text, "position": len(self._state.steps), "name": self.name, "options": self._state.options}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
-        # A pickle is trusted, so the work limit of `loads` does not apply.
         header, rows = parse_session_file(state["text"])
         Replay.__init__(self, header)
         self.name = state["name"]
@@ -429,7 +437,7 @@ class Replay:
         Raises
         ------
         SessionError
-            If the input is invalid.
+            If the input is invalid, or would make the session too large to load. The session is then unchanged.
 
         Examples
         --------
@@ -478,7 +486,13 @@ class Replay:
     def _run_input(self, session_input: SessionInput) -> Step:
         """Run an input and return its step with a new checksum. Note the first saved checksum that differs."""
         run = self._sampler.run_step if self._sampler else run_step
-        step = run(self.world, session_input)
+        refusal = partial(translate, "session.too_large", self.lang)
+        with measure_work(refusal, self._size.cluster_size) as meter:
+            step = run(self.world, session_input)
+        count = len(self._state.steps) + 1
+        size = self._size.add(meter, count)
+        if not size.allows(count):
+            raise SessionSizeError(refusal())
         fingerprint = cluster_status.compute_fingerprint(step.world)
         # A saved checksum looks like "0.1.0 5c1f0a22". That of a new input is empty.
         saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
@@ -487,7 +501,7 @@ class Replay:
             self._state.mismatch = ReplayMismatch(len(self._state.steps) + 1, saved_version)
 
         checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
-        checked = replace(step, input=checked_input)
+        checked = replace(step, input=checked_input, _size=size)
         checked._derived.update(step._derived)  # `replace` does not copy the cached samples.
         return checked
 
@@ -522,8 +536,8 @@ class Replay:
         >>> session.undo(), session.view().failcounts
         (True, {})
         """
-        earlier = self._find_state_before_adoption()
-        if earlier is not None:  # The last action was `adopt`.
+        if adoption := self._find_last_adoption():
+            earlier = adoption.replaced or self._replay_replaced(adoption.saved)
             adopted = self._take_over(earlier)  # This restores `earlier`, and returns the state that it replaces.
             # Redo can return to that state for as long as the world stays the same.
             self._state.undone_adoption = adopted, self.world
@@ -581,15 +595,34 @@ class Replay:
             self._state.header = dict(previous.header)
         return previous
 
-    def _find_state_before_adoption(self) -> ReplayState | None:
-        """Return the state that `adopt` replaced if that was the last action, or else None."""
-        if self._state.before_adoption is None:
-            return None
-        earlier, adopted = self._state.before_adoption
+    def _find_last_adoption(self) -> Adoption | None:
+        """Return the adoption if that was the last action, or else None."""
+        adoption = self._state.adoption
         # It was the last action if the history still has the same steps, apart from the waits of a running clock.
-        adopted_ids = [id(step) for step in adopted if not step.input.is_tick]
-        current_ids = [id(step) for step in self._state.steps if not step.input.is_tick]
-        return earlier if adopted_ids == current_ids else None
+        return adoption if adoption and _identify_steps(adoption.steps) == _identify_steps(self._state.steps) else None
+
+    def _list_replaced(self) -> tuple[ReplacedSession, ...]:
+        """Return the sessions that adoptions have replaced, newest first, if `undo` can still reach them."""
+        adoption = self._state.adoption
+        if adoption is None:
+            return ()
+        adopted = _identify_steps(adoption.steps)
+        current = _identify_steps((*self._state.steps, *self.replay.redo_stack))
+        return adoption.saved if current[: len(adopted)] == adopted else ()
+
+    def _restore_replaced(self, saved: tuple[ReplacedSession, ...]) -> None:
+        """Let `undo` reach the sessions of `_list_replaced` again."""
+        if saved:
+            steps = (*self._state.steps, *self.replay.redo_stack)
+            self._state.adoption = Adoption(steps[: saved[0].adopted_count], saved)
+
+    def _replay_replaced(self, saved: tuple[ReplacedSession, ...]) -> ReplayState:
+        header, rows = parse_session_file(saved[0].text)
+        earlier = self._derive({**header, "lang": self.lang})
+        for _, data in rows:
+            earlier.apply(data)
+        earlier._restore_replaced(saved[1:])
+        return earlier._state
 
     def _find_redo_target(self) -> ReplayState | None:
         """Return the adopted state that `undo` reverted, unless the world has changed since."""
@@ -660,6 +693,10 @@ class Replay:
 
     def _check_node(self, node: str) -> None:
         check_name("node", node, self.world.machines, self.lang)
+
+
+def _identify_steps(steps: Iterable[Step]) -> list[int]:
+    return [id(step) for step in steps if not step.input.is_tick]
 
 
 class ReplayAccessor:
@@ -733,7 +770,7 @@ class ReplayAccessor:
     @property
     def can_undo(self) -> bool:
         """Whether `undo` would revert anything."""
-        return bool(self._session._state.steps) or self._session._find_state_before_adoption() is not None
+        return bool(self._session._state.steps) or self._session._find_last_adoption() is not None
 
     @property
     def can_redo(self) -> bool:
@@ -934,8 +971,11 @@ class ReplayAccessor:
         >>> session.running()["httpd"], session.undo(), session.running()["httpd"]
         (['node2'], True, ['node1'])
         """
-        previous = self._session._take_over(other.__copy__()._state)
-        self._session._state.before_adoption = previous, other.history
+        session = self._session
+        text = format_session_file(self.header, (step.input for step in session.history))
+        saved = (ReplacedSession(text, len(other.history)), *session._list_replaced())[:MAX_SAVED_ADOPTIONS]
+        previous = session._take_over(other.__copy__()._state)
+        session._state.adoption = Adoption(other.history, saved, previous)
         self._session._notify_listeners()
 
     def timeline(self, *, actions: int | None = None) -> Timeline:

@@ -9,16 +9,15 @@ from hasim.core.cib import CibError, Unsupported
 from hasim.core.errors import SessionError
 from hasim.replay.files.masking import mask_header, mask_inputs
 from hasim.replay.log.inputs import AUTOSAVE_KEY, format_session_file, parse_session_file
+from hasim.replay.log.size import FREE_STEPS, MAX_INPUTS, SessionSize, SessionSizeError
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.stack.status import cluster_status
-from hasim.util.execution_budget import BudgetExceeded, WorkLimitExceeded, limit_execution, limit_work, spend
+from hasim.util.execution_budget import WorkLimitExceeded, limit_work
 
 ReplayT = TypeVar("ReplayT", bound=Replay)
-_REPLAY_BUDGET_INPUTS = 20
-"""The execution budget for loading a file, as a multiple of the budget of one input."""
-_MAX_WORK_STEPS = 12_000_000
-"""The limit on the simulation work of loading or masking a session, which corresponds to about ten seconds."""
+_MASKING_REPLAYS = 3
+"""The work that masking may take beyond `FREE_STEPS`, as a multiple of the session's own."""
 
 
 class ReplayError(SessionError):
@@ -51,26 +50,25 @@ def dumps(session: Replay) -> str:
 def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None) -> ReplayT:
     """Replay the text of a session file in a new instance of `cls`; see `hasim.Session.loads`."""
     header, rows = parse_session_file(text)
-    with limit_execution(_REPLAY_BUDGET_INPUTS), limit_work(_MAX_WORK_STEPS):
+    if not SessionSize().allows(len(rows)):
+        raise SessionSizeError(f"the session is too large to simulate: it has more than {MAX_INPUTS:,} inputs")
+    try:
+        session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
+    except (SessionError, Unsupported):
+        raise
+    except (ValueError, CibError) as error:
+        raise SessionError(str(error)) from error
+    too_large = "the session is too large to simulate beyond this line"
+    for count, (line_number, data) in enumerate(rows, 1):
         try:
-            session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
-        except (BudgetExceeded, WorkLimitExceeded):
-            raise SessionError("the configuration is too large to simulate in a session") from None
-        except (SessionError, Unsupported):
-            raise
-        except (ValueError, CibError) as error:
-            raise SessionError(str(error)) from error
-        for count, (line_number, data) in enumerate(rows, 1):
-            try:
-                session.apply(data)
-                spend()  # This raises if the execution budget is used up.
-            except SessionError as error:
-                raise ReplayError(f"line {line_number}: {error}", session) from None
-            except (BudgetExceeded, WorkLimitExceeded):
-                reason = "the session is too large to simulate beyond this line"
-                raise ReplayError(f"line {line_number}: {reason}", session) from None
-            if progress is not None:
-                progress(count, len(rows))
+            session.apply(data)
+        except SessionError as error:
+            reason = too_large if isinstance(error, SessionSizeError) else error
+            raise ReplayError(f"line {line_number}: {reason}", session) from None
+        if not session._size.allows(len(rows)):  # Some later input would be refused.
+            raise ReplayError(f"line {line_number}: {too_large}", session)
+        if progress is not None:
+            progress(count, len(rows))
     return session
 
 
@@ -91,7 +89,7 @@ def mask_secrets(session: ReplayT) -> ReplayT:
         return True
 
     try:
-        with limit_work(_MAX_WORK_STEPS):
+        with limit_work(FREE_STEPS + _MASKING_REPLAYS * session._size.steps):
             masked = mask_inputs(inputs, is_equivalent)
     except WorkLimitExceeded:
         raise SessionError("the session is too large to mask its passwords; share the session file instead") from None

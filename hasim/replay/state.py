@@ -6,13 +6,20 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Self
 
+from hasim.replay.files.autosave_journal import ReplacedSession
 from hasim.replay.files.masking import mask_header
+from hasim.replay.log.size import SessionSize, SessionSizeError, measure_work
 from hasim.replay.log.steps import Step, run_setup_steps
 from hasim.replay.scenarios import build_initial_world
 from hasim.simulator.stack import World
+from hasim.util.execution_budget import BudgetExceeded, limit_execution
 
 if TYPE_CHECKING:
     from hasim.replay.history.timeline_builder import TimelineBuilder
+
+_HEADER_BUDGET_INPUTS = 20
+"""The execution budget for building the initial world, as a multiple of the budget of one input."""
+_TOO_LARGE = "the configuration is too large to simulate in a session"
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +47,18 @@ class ReplayOptions:
     """The broadest permissions of a saved copy, which are those of the files that the session was read from."""
 
 
+@dataclass(frozen=True, slots=True)
+class Adoption:
+    """The last `adopt`, which `undo` can revert."""
+
+    steps: tuple[Step, ...]
+    """The history that was adopted."""
+    saved: tuple[ReplacedSession, ...]
+    """The session that it replaced, followed by those that earlier adoptions did."""
+    replaced: ReplayState | None = None
+    """The state of the first of them, unless it was saved by another kernel. It is replayed only if it is needed."""
+
+
 @dataclass(slots=True)
 class ReplayState:
     """Everything about a session except for its name, its listeners, and the ``with`` blocks that are open."""
@@ -48,23 +67,28 @@ class ReplayState:
     options: ReplayOptions
     scenario_world: World
     setup_steps: tuple[Step, ...]
+    initial_size: SessionSize
     steps: list[Step] = field(default_factory=list)
     undone: list[Step] = field(default_factory=list)
     mismatch: ReplayMismatch | None = None
     timeline: TimelineBuilder | None = None
     hides_setup: bool = False
     """Whether the timeline leaves out the `setup_steps`, as those of a comparison do."""
-    before_adoption: tuple[ReplayState, tuple[Step, ...]] | None = None
-    """The state that `adopt` last replaced, and the history that replaced it."""
+    adoption: Adoption | None = None
     undone_adoption: tuple[ReplayState, World] | None = None
     """The adopted state that `undo` last reverted, and the world to which that returned."""
 
     @classmethod
     def from_header(cls, header: Mapping[str, Any]) -> Self:
-        """Return the state before the first input. Raise ValueError if the header is invalid."""
+        """Return the state before the first input. Raise ValueError if the header is invalid or too large."""
         masked = mask_header(header)
-        world = build_initial_world(masked)
-        return cls(masked, ReplayOptions(), world, run_setup_steps(world, masked))
+        try:
+            with limit_execution(_HEADER_BUDGET_INPUTS), measure_work(lambda: _TOO_LARGE) as meter:
+                world = build_initial_world(masked)
+                setup_steps = run_setup_steps(world, masked)
+        except BudgetExceeded:
+            raise SessionSizeError(_TOO_LARGE) from None
+        return cls(masked, ReplayOptions(), world, setup_steps, SessionSize(cluster_size=meter.size))
 
     @property
     def initial_world(self) -> World:
@@ -80,5 +104,5 @@ class ReplayState:
 
     def discard_adoption(self) -> None:
         """Make `undo` and `redo` stay within the present history."""
-        self.before_adoption = None
+        self.adoption = None
         self.undone_adoption = None

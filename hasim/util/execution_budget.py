@@ -8,7 +8,7 @@ A step is about one microsecond. Code that loops or builds a string of input-dep
 first. Without an active budget, as for a tool run on a CIB file, nothing is counted.
 
 The steps of an input do not depend on the size of the cluster. :func:`limit_work` also counts that size, and limits
-a whole task, such as loading a file. It abandons the task instead of interrupting a command, so it changes no result.
+a whole task, such as writing a report. It abandons the task instead of interrupting a command, so it changes no result.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from math import isinf
 from typing import Any, TypeVar
 
 MAX_STEPS = 1_000_000
@@ -26,6 +27,8 @@ MAX_CHARACTERS = 10_000_000
 """The maximum number of characters that one input may produce, whether shown, stored, or discarded."""
 MAX_DEPTH = 200
 """The maximum nesting depth of commands, expansions and function calls."""
+INPUT_STEPS, INPUT_STEPS_PER_SIZE = 300, 30
+"""The work of inspecting the result of an input, even of one that does nothing."""
 _RECURSION_LIMIT = 20_000
 """The Python recursion limit needed to reach `MAX_DEPTH`. Python's limit also counts the caller's frames."""
 
@@ -108,31 +111,47 @@ class WorkLimitExceeded(BaseException):
 
 
 @dataclass(slots=True)
-class _WorkMeter:
-    steps: float
+class WorkMeter:
+    """The work of a task, and the largest cluster size that it has reported."""
+
+    limit: float
     size: int = 0
+    outer: WorkMeter | None = None
+    steps: float = 0
+    budget_steps: int = 0
+    """The steps that the task's inputs have spent from their budgets."""
+    characters: int = 0
+    """The characters that they have spent."""
 
 
-_meter: ContextVar[_WorkMeter | None] = ContextVar("work", default=None)
+_meter: ContextVar[WorkMeter | None] = ContextVar("work", default=None)
 
 
 @contextmanager
-def limit_work(steps: float) -> Iterator[None]:
-    """Raise WorkLimitExceeded in the block once :func:`charge_work` has counted more than ``steps``."""
-    token = _meter.set(_WorkMeter(steps))
+def limit_work(steps: float, size: int = 0) -> Iterator[WorkMeter]:
+    """Raise WorkLimitExceeded in the block once :func:`charge_work` has counted more than ``steps``.
+
+    The work also counts for any enclosing task, unless ``steps`` is infinite. ``size`` is the cluster size to start
+    with.
+    """
+    meter = WorkMeter(steps, size, outer=None if isinf(steps) else _meter.get())
+    token = _meter.set(meter)
     try:
-        yield
+        yield meter
     finally:
         _meter.reset(token)
 
 
 def charge_work(steps: int, per_size: float = 0, size: int = 0) -> None:
     """Count ``steps``, plus ``per_size`` times the largest cluster ``size`` that the task has reported."""
-    if (meter := _meter.get()) is not None:
-        meter.size = max(meter.size, size)
-        meter.steps -= steps + per_size * meter.size
-        if meter.steps < 0:
+    meter = _meter.get()
+    while meter is not None:
+        if size > meter.size:
+            meter.size = size
+        meter.steps += steps + per_size * meter.size
+        if meter.steps > meter.limit:
             raise WorkLimitExceeded
+        meter = meter.outer
 
 
 @contextmanager
@@ -142,7 +161,11 @@ def limit_input() -> Iterator[None]:
         try:
             yield
         finally:
-            charge_work(300 + MAX_STEPS - max(budget.steps, 0), per_size=30)
+            steps = MAX_STEPS - max(budget.steps, 0)
+            if (meter := _meter.get()) is not None:
+                meter.budget_steps += steps
+                meter.characters += MAX_CHARACTERS - max(budget.characters, 0)
+            charge_work(INPUT_STEPS + steps, per_size=INPUT_STEPS_PER_SIZE)
 
 
 class BudgetPause:

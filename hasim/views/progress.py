@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from time import monotonic
 from typing import Any, Final
+
+from hasim.i18n import translate
 
 _INTERVAL_SECONDS: Final = 1.0
 
@@ -44,3 +48,13 @@ class ProgressLine:
             # Return to the start of the line and erase it first.
             print(f"\r\x1b[K{text}", end="", file=sys.stderr, flush=True)
         self._text = text
+
+
+@contextmanager
+def show_replay_progress(lang: str) -> Iterator[Callable[[int, int], None]]:
+    """Yield a callback that takes the number of replayed inputs and their total, and shows them in a `ProgressLine`."""
+    line = ProgressLine()
+    try:
+        yield lambda done, total: line.update(translate("save.resuming", lang, done=done, all=total))
+    finally:
+        line.clear()

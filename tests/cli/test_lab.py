@@ -16,8 +16,9 @@ from unittest.mock import Mock, patch
 
 import pytest
 from jupyter_client.manager import start_new_kernel
+from jupyter_server.services.contents.fileio import path_to_intermediate
 
-from hasim.cli import lab, main
+from hasim.cli import _safe_contents, lab, main
 from hasim.course.learner.record import NotebookRecord
 from hasim.course.lessons import notebooks
 from hasim.course.lessons.cell_kinds import classify_data_cell
@@ -43,19 +44,6 @@ def opened(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[Path, 
     monkeypatch.setenv("HASIM_LESSONS", str(tmp_path / "mine"))
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
     return calls
-
-
-@pytest.mark.parametrize(
-    ("version", "warns"), [("4.2.0", True), ("4.6.0", True), ("4.7.0", False), ("4.10.0a1", False)]
-)
-def test_lab_warns_about_old_jupyterlab(
-    version: str, warns: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setattr(lab, "version", lambda _: version)
-    monkeypatch.setattr(lab, "_create_server", Mock(side_effect=KeyboardInterrupt))
-    with patch.dict(os.environ), pytest.raises(KeyboardInterrupt):
-        lab.open_lab(tmp_path, Path("a.ipynb"), "en", verbose=True)
-    assert (f"JupyterLab {version}" in capsys.readouterr().err) is warns
 
 
 def test_lab_opens_copy_of_first_lesson(opened: list[tuple[Path, str]], tmp_path: Path) -> None:
@@ -100,6 +88,9 @@ ALL_CARDS, FIRST_CARD, LAST_CARD = slice(None), slice(1), slice(-1, None)
         ([("en", 7, FIRST_CARD), ("ja-pcs", 8, FIRST_CARD)], "--tools crm", "en/07-quorum"),
         ([("ja-pcs", 8, FIRST_CARD)], "--lang en", "en/01-failover"),
         ([("en", 7, FIRST_CARD)], "1", "en/01-failover"),
+        ([("ja-pcs", 7, FIRST_CARD)], "1", "ja-pcs/01-failover"),
+        ([("en-pcs", 1, FIRST_CARD), ("ja", 7, FIRST_CARD)], "1", "en-pcs/01-failover"),
+        ([("en-pcs", 1, FIRST_CARD)], "1 --tools crm", "en/01-failover"),
         ([("en", lesson.number, LAST_CARD) for lesson in LESSONS], "", "en/00-index"),
     ],
 )
@@ -132,8 +123,16 @@ def test_renamed_lesson_is_continued_whatever_was_saved_since(opened: list[tuple
     earlier = finish_cards(folder / "en", 2, FIRST_CARD)
     finish_cards(folder / "en", 7, FIRST_CARD).rename(folder / "en" / "my work v1.2.ipynb")
     os.utime(earlier, (2**31, 2**31))
-    assert main(["lab"]) == 0
-    assert opened == [(folder, "en/my work v1.2.ipynb")]
+    assert [main(["lab"]), main(["lab", "7"])] == [0, 0]
+    assert opened == [(folder, "en/my work v1.2.ipynb")] * 2
+
+
+def test_jupyter_names_its_temporary_copy_as_hasim_expects(tmp_path: Path) -> None:
+    copy = Path(path_to_intermediate(str(tmp_path / "a.ipynb")))
+    with patch.object(Path, "is_symlink", lambda path: path.name == copy.name):
+        copy.touch()
+        _safe_contents.remove_linked_copy("a.ipynb", Mock(root_dir=tmp_path))
+    assert not copy.exists()
 
 
 def test_own_notebook_is_opened_in_its_folder(opened: list[tuple[Path, str]], tmp_path: Path) -> None:

@@ -11,7 +11,6 @@ from IPython.lib import pretty
 
 from hasim import Session
 from hasim.importers import ConfigImportError
-from hasim.session import SessionError
 
 pytestmark = pytest.mark.slow
 
@@ -85,15 +84,6 @@ def test_copies_are_complete_and_independent(clone: Callable[[Session], Session]
     twin.redo()
     assert (twin.running()["httpd"], session.running()["httpd"]) == (["node2"], ["node1"])
     assert session.replay.can_redo
-
-
-def test_pickle_bypasses_replay_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    session = Session("tutorial")
-    session.kill("httpd")
-    monkeypatch.setattr("hasim.replay.serialization._REPLAY_BUDGET_INPUTS", 0)
-    with pytest.raises(SessionError, match="too large to simulate"):
-        Session.loads(session.dumps())
-    assert pickle.loads(pickle.dumps(session)).dumps() == session.dumps()
 
 
 @pytest.mark.slow

@@ -108,7 +108,7 @@ def test_session_is_usable_after_infinite_kill_loop() -> None:
 
 
 def test_untrusted_session_over_budget_is_rejected(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("hasim.replay.serialization._REPLAY_BUDGET_INPUTS", 3)
+    monkeypatch.setattr("hasim.replay.log.size.MAX_RUNAWAY_STEPS", 2_500_000)
     lines = ['{"hasim": 1, "scenario": "bare"}', *['{"at": "node1", "run": "while :; do :; done"}'] * 9]
     with pytest.raises(SessionError, match=r"line 4: the session is too large to simulate beyond this line"):
         Session.from_link(encode_link("\n".join(lines) + "\n"))

@@ -46,9 +46,10 @@ export function parseNotebook(text: string): INotebookContent | null {
   }
 }
 
-/** Whether a notebook has a record, which it gets with the first input to a cluster or the first answer. */
-export const hasWork = (notebook: Pick<INotebookContent, "metadata">): boolean =>
-  isObject(notebook.metadata.hasim_record);
+/** Whether a notebook has an input to a cluster or an answer. Until then, its record may have only the open Boards. */
+export function hasWork({ metadata: { hasim_record: record } }: Pick<INotebookContent, "metadata">): boolean {
+  return isObject(record) && ("changes" in record || !("screen" in record));
+}
 
 /** Return the edition and the name of a lesson, such as "en/01-failover", or undefined for any other notebook. */
 export const getLessonName = ({ metadata }: INotebookContent): unknown =>

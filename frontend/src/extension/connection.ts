@@ -25,6 +25,7 @@ type Command =
   | "dismiss_backup"
   | "mark_saved"
   | "switch_to_backup"
+  | "finish_resuming"
   | "follow_text"
   | "reopen_board"
   | "resend_widgets"

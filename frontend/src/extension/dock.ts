@@ -3,7 +3,7 @@
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createElement, createNotice } from "../dom";
-import type { DockState } from "../generated/messages";
+import type { DockedBoard, DockState } from "../generated/messages";
 import { isMissingModelError } from "../private_api";
 import { chooseLanguage, TEXTS } from "../texts";
 import { linkCardsToDock } from "./board_focus";
@@ -75,6 +75,7 @@ export class Dock {
   private followText(): void {
     const { panel, state } = this;
     if (panel.isDisposed || this.hasEnded || !this.queue.isEmpty || state.large || state.boards.length < 2) return;
+    if (this.resumer.status === "loading") return; // the text moves while its cards come back
     const key = this.locateBoard();
     if (key !== this.boardInView && key !== state.front) this.connection.call("follow_text", key);
     this.boardInView = key;
@@ -110,16 +111,19 @@ export class Dock {
       frame.widget.dispose();
       this.frames.delete(key);
     }
-    const front = state.boards.find(({ key }) => key === state.front);
-    if (front) this.resumer.boardCellIds = [...state.boards, front].map(({ cell }) => cell);
-    if (front && !this.frames.has(front.key)) {
-      const frame = new BoardFrame(this.panel.content, () => this.render());
-      this.frames.set(front.key, frame);
-      this.area.sidebar.addWidget(frame.widget);
-      // ipywidgets drops the updates that arrive while it is restoring the models.
-      void frame.render(front.model).then(() => isReload && this.connection.call("resend_widgets"));
-    }
+    // A task's Board holds the terminal of its card even behind another tab.
+    const shown = state.boards.filter(({ key, is_task: isTask }) => key === state.front || isTask);
+    const rendered = shown.filter(({ key }) => !this.frames.has(key)).map((board) => this.addFrame(board));
+    // ipywidgets drops the updates that arrive while it is restoring the models.
+    if (isReload && rendered.length) void Promise.all(rendered).then(() => this.connection.call("resend_widgets"));
     this.render();
+  }
+
+  private addFrame({ key, model }: DockedBoard): Promise<void> {
+    const frame = new BoardFrame(this.panel.content, () => this.render());
+    this.frames.set(key, frame);
+    this.area.sidebar.addWidget(frame.widget);
+    return frame.render(model);
   }
 
   private render(): void {
@@ -145,7 +149,7 @@ export class Dock {
     area.setFullscreen(isLive && state.large);
   }
 
-  /** Return a notice if the Board cannot be used, and otherwise a tab for each Board if there are several. */
+  /** Return a notice if the Board cannot be used, and otherwise a tab for each Board, unless the only one is no task's. */
   private createBarItems(): HTMLElement[] {
     const texts = TEXTS[chooseLanguage(this.area.sidebar.node.lang)];
     const { boards, front } = this.state;
@@ -161,7 +165,8 @@ export class Dock {
       const reload = () => void this.panel.context.save().then(() => location.reload());
       return [createNotice(texts[status], createButton("hasim-reload", texts.reload, reload))];
     }
-    return (boards.length > 1 ? boards : []).map(({ key, title }) => {
+    const hasTabs = boards.length > 1 || boards.some((board) => board.is_task);
+    return (hasTabs ? boards : []).map(({ key, title }) => {
       const tab = createButton("", title, () => this.connection.call("choose_board", key));
       tab.value = key;
       tab.setAttribute("aria-pressed", String(key === front));

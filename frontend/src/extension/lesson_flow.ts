@@ -19,6 +19,7 @@ import {
 import { type Connection, OPEN_CELL_CODE } from "./connection";
 import { readExamNumber, showsOtherExam } from "./exam_number";
 import { getLanguage, getSource, isCodeCell } from "./notebooks";
+import { readBoardCells } from "./screen";
 
 const SKIPPED_KEY = "hasim_skipped";
 const TITLE_KEY = "hasim_title";
@@ -115,10 +116,15 @@ export class LessonFlow {
     return this.findCurrent()?.model.id;
   }
 
-  /** Return the cell at which a lesson that has begun waits, or else the exercise to continue with. */
+  /** Return the exercise whose Board is in front, the cell at which the lesson waits, or the exercise to go on with. */
   findCurrent(): Cell | undefined {
     const hasBegun = this.cells.map(readProgress).some(({ kind, state }) => kind !== "setup" && state !== "new");
-    return this.isLesson && hasBegun ? (this.stop ?? this.findExercise()) : undefined;
+    if (!this.isLesson || !hasBegun) return;
+    const { front } = readBoardCells(this.panel.context.model);
+    const cell = this.cells.find(({ model }) => model.id === front);
+    const { kind, state } = cell ? readProgress(cell) : { kind: "text", state: "new" };
+    const isAtExercise = kind === "exercise" && (state === "open" || (state === "finished" && !this.stop));
+    return isAtExercise ? cell : (this.stop ?? this.findExercise());
   }
 
   /** Return the selected exercise if it is open, or else the first open one, or else the first that has not begun. */
@@ -163,6 +169,9 @@ export class LessonFlow {
     const index = this.cells.findIndex(({ model }) => isCodeCell(model));
     this.select(this.cells[index + 1] ?? this.cells[index]);
     await this.open(this.cells[index]);
+    // The second half of the short test has a button that says what it starts. A plain Start would invite a click.
+    for (const cell of this.cells.slice(index + 1))
+      if (isOriginal(cell) && readProgress(cell).kind === "setup") await this.open(cell);
   }
 
   /** Let the next card open without waiting for a click or a key, because the learner has returned to the lesson. */

@@ -22,7 +22,7 @@ export function getLanguage(panel: NotebookPanel): Language {
   const declared = String(panel.context.model.getMetadata("hasim_language")); // set in an instructor's lesson
   const role = panel.context.model.getMetadata("hasim") as { language?: unknown } | undefined;
   const folder = panel.context.path.split("/").at(-2);
-  return chooseLanguage(declared, folder, String(role?.language), document.documentElement.lang);
+  return chooseLanguage(declared, String(role?.language), folder, document.documentElement.lang);
 }
 
 /** Return every output with its cell and its index in that cell. */

@@ -1,6 +1,6 @@
 // Brings a lesson back to where the learner left it: when it opens, and at the first action after its kernel has ended.
 // Starting a kernel any sooner would keep the server from freeing the idle ones.
-// No cell is executed. The kernel rebuilds the Board and the open card from the record and from what the cells name.
+// No cell is executed. The kernel rebuilds the Boards and the open card from the record and from what the cells name.
 
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
@@ -9,11 +9,11 @@ import { Signal } from "@lumino/signaling";
 import type { KernelReport } from "../generated/messages";
 import { isCardKind, rememberKind } from "./cell_kinds";
 import type { Connection } from "./connection";
-import { type LessonFlow, readProgress } from "./lesson_flow";
+import { isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
 import { showCell } from "./notebook_state";
 import { getSource, isBuiltLesson, isCodeCell, listOutputs, waitUntilInFront } from "./notebooks";
-import { listPlaceholders } from "./placeholder";
 import { RECORD_KEY } from "./record";
+import { readBoardCells } from "./screen";
 import { INTERRUPTED_KEY, type Interruption } from "./unsaved_work";
 
 const ACTION_EVENTS = ["pointerdown", "keydown", "wheel"];
@@ -22,8 +22,6 @@ export class Resumer {
   /** What happens without a simulation. It is `manual` if only the user's own code can restore one. */
   status: "loading" | "paused" | "manual";
   readonly statusChanged = new Signal<this, void>(this);
-  /** The cells that created the Boards of the last kernel, with that of the front Board last. */
-  boardCellIds: string[] = [];
   private isDue = false;
   private pending: Promise<void> = Promise.resolve();
 
@@ -69,7 +67,7 @@ export class Resumer {
 
   /** Select the cell that opened the front Board, which the user has to run. */
   showBoardCell(): void {
-    showCell(this.panel, (this.listBoardCells().at(-1) ?? this.cells[0])?.model.id);
+    showCell(this.panel, (this.findFrontCell() ?? this.cells[0])?.model.id);
     this.panel.content.activate();
     this.connection.ensureKernel().catch(console.warn); // otherwise Jupyter would ask which kernel to start
   }
@@ -124,36 +122,55 @@ export class Resumer {
     if (!report) return true; // the kernel has ended again
     this.updateCopies(report.copies);
     const isData = (cell: Cell) => !!report.kinds[cells.indexOf(cell)];
-    if (isKernelOutdated || !report.has_boards) {
-      const boardCells = this.listBoardCells();
-      if (!boardCells.length || !isData(boardCells[0])) return false;
-      for (const cell of boardCells) {
+    const needsBoards = isKernelOutdated || !report.has_boards;
+    const front = this.findFrontCell();
+    if (needsBoards) {
+      const [first, ...others] = this.listReopenedCells(front);
+      if (!first || !isData(first)) return false;
+      await flow.open(first, { hasim_resuming: true });
+      if (hasFailed(first)) return false; // a later cell would only replace its saved card with an error
+      for (const cell of others) {
         if (isData(cell)) await flow.open(cell, { hasim_resuming: true });
         else connection.call("reopen_board", cell.model.id);
-        // Without the set-up, a later cell would only replace its saved card with an error.
-        if (isData(cell) && hasFailed(cell)) return false;
       }
     }
     const repeated = await this.repeatInterrupted(isData);
     await this.reopenCard((cell) => cell !== repeated && isData(cell), isKernelOutdated ? {} : report.copies);
+    if (needsBoards && front && !repeated) connection.call("finish_resuming", front.model.id);
     return true;
   }
 
   private hasBegun(): boolean {
     const { model } = this.panel.context;
-    if (this.boardCellIds.length || listPlaceholders(model).length) return true;
+    if (readBoardCells(model).all.length || this.cells.some(isOpenPage)) return true;
     if (this.cells.some((cell) => cell.model.getMetadata(INTERRUPTED_KEY))) return true;
     // The output of a set-up cell is missing while that cell is being run again.
     return !!model.getMetadata(RECORD_KEY) && this.flow.isLesson && readProgress(this.cells[0]).state === "new";
   }
 
-  /** List the set-up cell, or else the cell of the first Board, and then the cell of the front Board. */
-  private listBoardCells(): Cell[] {
-    const { cells } = this;
-    const ids = [...listPlaceholders(this.panel.context.model).map(({ cell }) => cell), ...this.boardCellIds];
-    const origins = ids.flatMap((id) => cells.filter(({ model }) => model.id === id));
-    const first = this.flow.isLesson ? cells[0] : cells.find((cell) => origins.includes(cell));
-    return cells.filter((cell) => cell === first || cell === origins.at(-1));
+  /** Return the cell of the front Board. If the record names none, it is that of the card which the page shows. */
+  private findFrontCell(): Cell | undefined {
+    const { all, front } = readBoardCells(this.panel.context.model);
+    const origins = this.cells.filter(({ model }) => all.includes(model.id));
+    const current = this.flow.findCurrent();
+    const before = current
+      ? origins.filter((cell) => this.cells.indexOf(cell) <= this.cells.indexOf(current))
+      : origins;
+    const shown = before.findLast((cell) => cell === current || readProgress(cell).kind !== "exercise");
+    return origins.find(({ model }) => model.id === front) ?? shown ?? origins.at(-1);
+  }
+
+  /** List the set-up cell, or else the cell of the first Board, then that of the front Board, and then the others. */
+  private listReopenedCells(front: Cell | undefined): Cell[] {
+    const { cells, flow } = this;
+    const { all } = readBoardCells(this.panel.context.model);
+    const shown = cells.filter((cell) => {
+      const { kind, state } = readProgress(cell);
+      // The card of a project has no Board of its own, and a task whose output was cleared has its button again.
+      return kind === "exercise" ? state !== "new" : all.includes(cell.model.id) || isOpenPage(cell);
+    });
+    const first = flow.isLesson ? cells[0] : shown[0];
+    return [...new Set([first, ...shown.filter((cell) => cell === front), ...shown])];
   }
 
   /** Catch up with the cards that changed while no page was listening. The lesson reads its progress from the copies. */
@@ -195,6 +212,12 @@ export class Resumer {
     if (flow.isOnScreen(stop)) flow.keepInView(stop); // the live card is taller than its saved copy
     await flow.open(stop, { hasim_unrequested: true });
   }
+}
+
+/** Whether a cell is a page of its own with an open card, as each half of the short test is. */
+function isOpenPage(cell: Cell): boolean {
+  const { kind, state } = readProgress(cell);
+  return isOriginal(cell) && kind === "setup" && state === "open";
 }
 
 function hasFailed({ model }: Cell): boolean {

@@ -193,7 +193,7 @@ export interface DockedBoard {
   title: string;
   model: string;
   lang: string;
-  cell: string;
+  is_task: boolean;
 }
 
 export interface EventData {
@@ -372,6 +372,7 @@ export interface RecordData {
   changes?: Record<string, number>;
   checksum?: string;
   changed_at?: number;
+  screen?: Screen;
 }
 
 export interface RecordMessage {
@@ -388,6 +389,15 @@ export interface RestrictionData {
   allowed: boolean;
   can_unmove: boolean;
   selection: string;
+}
+
+export interface SavedBoard {
+  title: string;
+  cell: string;
+  selected: string;
+  followed: string;
+  scored: string;
+  uncommitted: string[];
 }
 
 export interface SceneData {
@@ -438,6 +448,13 @@ export interface ScoreOverlayData {
   title: string;
   members: string[];
   nodes: Record<string, ScoreData>;
+}
+
+export interface Screen {
+  boards: SavedBoard[];
+  front: string;
+  lesson: string;
+  cells: Record<string, string>;
 }
 
 export interface SettingData {

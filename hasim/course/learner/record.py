@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Any, Final, NotRequired, TypedDict
 
+from hasim.course.learner.screen import Screen, parse_screen
+
 METADATA_KEY: Final = "hasim_record"
 """The key of the record in the notebook's metadata."""
 MIME_TYPE: Final = "application/vnd.hasim.record+json"
@@ -34,6 +36,7 @@ class RecordData(TypedDict):
     changes: NotRequired[dict[str, int]]
     checksum: NotRequired[str]
     changed_at: NotRequired[int]
+    screen: NotRequired[Screen]
 
 
 @dataclass(slots=True)
@@ -54,6 +57,8 @@ class NotebookRecord:
         The version vector: the number of changes that each kernel has made. See `hasim.course.learner.copies`.
     changed_at : int
         The time of the last change in Unix seconds, or 0 if it is unknown. A file's time changes when it is copied.
+    screen : Screen
+        The open Boards. It is replaced as a whole, and a change to it is not counted in `changes`.
     """
 
     sessions: dict[str, str] = field(default_factory=dict)
@@ -62,6 +67,7 @@ class NotebookRecord:
     large_sessions: dict[str, str] = field(default_factory=dict)
     changes: dict[str, int] = field(default_factory=dict, compare=False)
     changed_at: int = field(default=0, compare=False)
+    screen: Screen = field(default_factory=parse_screen, compare=False)
 
     @property
     def is_empty(self) -> bool:
@@ -81,9 +87,8 @@ class NotebookRecord:
         def read_files(name: str) -> dict[str, str]:
             return {key: text for key, text in read_section(name).items() if isinstance(text, str)}
 
-        return cls(
-            read_files("sessions"), read_files("attempts"), read_section("answers"), read_files("large_sessions")
-        )
+        entries = read_files("sessions"), read_files("attempts"), read_section("answers"), read_files("large_sessions")
+        return cls(*entries, screen=parse_screen(data.get("screen")))
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:
@@ -121,6 +126,8 @@ class NotebookRecord:
             data["checksum"] = self.compute_checksum()
         if self.changed_at:
             data["changed_at"] = self.changed_at
+        if self.screen["boards"]:
+            data["screen"] = self.screen
         return data
 
     def compute_checksum(self) -> str:

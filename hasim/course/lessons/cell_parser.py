@@ -144,6 +144,8 @@ def _is_plain_import(name: ast.alias) -> bool:
 
 def _read_lesson_call(call: ast.Call, source: str) -> Call:
     function = call.func.id if isinstance(call.func, ast.Name) else ""
+    if function == "import_cluster" and not (call.args or call.keywords):  # With a source, it would read a file.
+        return Call("", function, (), {})
     if function not in (*CARD_FUNCTIONS, *PAGE_FUNCTIONS):
         raise _build_error(call, source)
     arguments, keywords = _read_arguments(call, source, allows_variables=function in CARD_FUNCTIONS)

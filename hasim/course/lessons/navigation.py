@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
+from pathlib import PurePosixPath
 from typing import Final
+from urllib.parse import quote
 
 from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, Lesson
 from hasim.course.lessons.progress import count_progress, list_cards
@@ -49,37 +51,45 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
     return "\n\n".join([f"## {translate('course.next', lang, number=lesson.number)}", *items])
 
 
-def format_index(course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None) -> str:
+def format_index(
+    course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None, files: Mapping[str, str] | None = None
+) -> str:
     """Return a Continue button and the table of lessons.
 
     `done_keys` has the record keys of the finished cards, oldest first. With None, the table shows no progress.
+    `files` has the relative path of the learner's notebook, by lesson name, if it has another name or folder.
     """
+    files = files or {}
     columns = ["lesson", "path", "duration", "prerequisite"]
     if done_keys is not None:
         columns.append("progress")
     headings = [translate(f"course.column.{column}", lang) for column in columns]
     rows = [headings, [":--"] * len(columns)]
-    rows += [_format_index_row(course, lesson, lang, done_keys) for lesson in _add_workshops(course, done_keys or ())]
+    # The titles stay in this edition, so that the learner can still begin it.
+    renamed = {name: path for name, path in files.items() if "/" not in path}
+    for lesson in _add_workshops(course, done_keys or ()):
+        path = translate("course.core" if lesson.is_core else "course.optional", lang)
+        duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
+        row = [_link(lesson, lang, renamed), path, duration, _link_prerequisite(course, lesson, lang, renamed)]
+        if done_keys is not None:
+            row.append(_format_progress(lesson, lang, done_keys, files))
+        rows.append(row)
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
     following = recommend_lesson(course, done_keys or ())
     if following is None:
         return table
     label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
-    return f"[{label}]({following.name}.ipynb)\n\n{table}"
+    return f"[{label}]({_format_url(following, files)})\n\n{table}"
 
 
-def _format_index_row(
-    course: Sequence[Lesson], lesson: Lesson, lang: str, done_keys: Sequence[str] | None
-) -> list[str]:
-    """Return the cells of a lesson's row. It has a progress cell only if the finished cards are known."""
-    path = translate("course.core" if lesson.is_core else "course.optional", lang)
-    duration = translate("course.minutes", lang, count=lesson.minutes) if lesson.minutes else ""
-    cells = [_link(lesson, lang), path, duration, _link_prerequisite(course, lesson, lang)]
-    if done_keys is not None:
-        progress = count_progress(lesson, done_keys)
-        text = progress.render(lang)
-        cells.append(f"**{text}**" if progress.done else text)
-    return cells
+def _format_progress(lesson: Lesson, lang: str, done_keys: Sequence[str], files: Mapping[str, str]) -> str:
+    """Return the count of finished cards, which links to the learner's notebook if that is in another folder."""
+    progress = count_progress(lesson, done_keys)
+    text = progress.render(lang)
+    if not progress.done:
+        return text
+    folder = PurePosixPath(files.get(lesson.name, "")).parent.name
+    return f"**[{text} ({folder})]({_format_url(lesson, files)})**" if folder else f"**{text}**"
 
 
 def _add_workshops(course: Sequence[Lesson], done_keys: Sequence[str]) -> list[Lesson]:
@@ -109,12 +119,18 @@ def recommend_lesson(course: Sequence[Lesson], done_keys: Sequence[str]) -> Less
     return max(remaining, key=rank, default=None)
 
 
-def _link(lesson: Lesson, lang: str) -> str:
-    return f"[{format_title(lesson, lang)}]({lesson.name}.ipynb)"
+def _format_url(lesson: Lesson, files: Mapping[str, str]) -> str:
+    return quote(files.get(lesson.name, f"{lesson.name}.ipynb"), errors="replace")
 
 
-def _link_prerequisite(course: Sequence[Lesson], lesson: Lesson, lang: str) -> str:
+def _link(lesson: Lesson, lang: str, files: Mapping[str, str] | None = None) -> str:
+    return f"[{format_title(lesson, lang)}]({_format_url(lesson, files or {})})"
+
+
+def _link_prerequisite(
+    course: Sequence[Lesson], lesson: Lesson, lang: str, files: Mapping[str, str] | None = None
+) -> str:
     for other in course:
         if other.number == lesson.prerequisite:
-            return f"[{translate('course.number', lang, number=other.number)}]({other.name}.ipynb)"
+            return f"[{translate('course.number', lang, number=other.number)}]({_format_url(other, files or {})})"
     return ""

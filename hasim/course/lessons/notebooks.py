@@ -9,14 +9,14 @@ import re
 from dataclasses import dataclass, field
 from functools import cache
 from hashlib import blake2b
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING
 
 import hasim
 from hasim.course.learner.record import METADATA_KEY
 from hasim.course.lessons.compiled import LESSONS, Edition, list_own_lessons
 from hasim.course.lessons.previews import remove_previews
-from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, refuse_links, write_bytes, write_text
+from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, read_bytes, refuse_links, write_bytes, write_text
 from hasim.i18n import LANGUAGES
 from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
@@ -32,7 +32,7 @@ BACKUP_FOLDER = Path(HIDDEN_FOLDER, "replaced")
 
 @dataclass(slots=True)
 class OpenNotebook:
-    """The edition of the instructor's lesson that this kernel runs, if any. It overrides the name of the folder."""
+    """The edition with which the set-up cell has started a lesson in this kernel, if any."""
 
     edition: Edition | None = None
 
@@ -120,7 +120,7 @@ def copy_lessons(folder: Path) -> LessonCopyReport:
     report = LessonCopyReport(is_new=not folder.exists())
     root = find_lessons_folder()
     sources = {path.relative_to(root): path for path in root.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts}
-    # The folder name selects the interface language, so a language without lessons gets a copy of the English ones.
+    # A language without lessons gets a copy of the English ones.
     for lang in LANGUAGES:
         if resolve_lesson_language(lang) != lang:
             for path in root.glob("en*/*.ipynb"):
@@ -228,10 +228,9 @@ def language() -> str:
     Returns
     -------
     str
-        The first supported language found in the name of the notebook's folder (such as ``ja`` or ``ja-pcs``),
-        the name of the working directory, the ``HASIM_LANG`` environment variable, the lesson's metadata, or the
-        system locale. Defaults to ``"en"``. In your own lesson, it is the language with which `start_lesson` was
-        called.
+        The language of the lesson, as given to `start_lesson` or in the notebook's metadata. In any other notebook,
+        the first supported language found in the name of its folder (such as ``ja`` or ``ja-pcs``), the name of the
+        working directory, the ``HASIM_LANG`` environment variable, or the system locale. Defaults to ``"en"``.
 
     Examples
     --------
@@ -240,36 +239,45 @@ def language() -> str:
     ...     language()
     'ja'
     """
-    for name in (*_list_edition_names(), os.environ.get("HASIM_LANG", "")):
-        lang = name.partition("-")[0]
-        if lang in LANGUAGES:
-            return lang
-    return _read_lesson_language(os.environ.get("JPY_SESSION_NAME", "")) or detect_system_language()
-
-
-@cache
-def _read_lesson_language(path: str) -> str | None:
-    """Return the language in a lesson's metadata. A lesson that was downloaded alone has no folder to name it."""
-    try:
-        lang = json.loads(Path(path).read_bytes())["metadata"]["hasim"]["language"]
-        return lang if lang in LANGUAGES else None
-    except (OSError, ValueError, KeyError, TypeError):
-        return None
+    edition = _find_edition() or parse_edition(os.environ.get("HASIM_LANG", ""))
+    return edition.lang if edition else detect_system_language()
 
 
 def detect_command_language() -> str:
-    """Return "crm" or "pcs", from the notebook's folder name (``en-pcs``) or HASIM_TOOLS."""
-    for name in _list_edition_names():
-        if name.partition("-")[0] in LANGUAGES:
-            return PCS if name.endswith(f"-{PCS}") else CRM
+    """Return "crm" or "pcs", from the notebook's edition or else from HASIM_TOOLS."""
+    if edition := _find_edition():
+        return edition.tools
     return PCS if os.environ.get("HASIM_TOOLS", "") == PCS else CRM
 
 
-def _list_edition_names() -> tuple[str, ...]:
-    """Return the edition of an instructor's lesson, or the names of the notebook's folder and the working directory."""
-    if OPEN_NOTEBOOK.edition:
-        return (str(OPEN_NOTEBOOK.edition),)
-    return Path(os.environ.get("JPY_SESSION_NAME", "") or ".").parent.name, Path.cwd().name
+def _find_edition() -> Edition | None:
+    """Return the edition that the open notebook states, or else the one that its folder names."""
+    path = os.environ.get("JPY_SESSION_NAME", "")
+    stated = OPEN_NOTEBOOK.edition or _read_edition(path)
+    return stated or parse_edition(Path(path).parent.name) or parse_edition(Path.cwd().name)
+
+
+@cache
+def _read_edition(path: str) -> Edition | None:
+    try:
+        name = read_lesson_name(json.loads(read_bytes(path, regular_only=True)))
+    except (OSError, ValueError, RecursionError):
+        return None
+    return parse_edition(name.parent.name) if name else None
+
+
+def read_lesson_name(notebook: object) -> PurePosixPath | None:
+    """Return the edition and the name in a lesson's metadata, such as "en-pcs/01-failover". Any JSON data will do."""
+    match notebook:
+        case {"metadata": {"hasim": {"name": str(name)}}} if name:
+            return PurePosixPath(name)
+    return None
+
+
+def parse_edition(name: str) -> Edition | None:
+    """Return the edition that a name such as "ja" or "en-pcs" stands for, or None."""
+    lang = name.partition("-")[0]
+    return Edition(lang, PCS if name.endswith(f"-{PCS}") else CRM) if lang in LANGUAGES else None
 
 
 def detect_system_language() -> str:

@@ -1,4 +1,4 @@
-"""The cells that start a lesson, switch its cluster, and show the progress in the course index."""
+"""The cells that start a lesson and switch its cluster."""
 
 from __future__ import annotations
 
@@ -9,18 +9,16 @@ from IPython.core.error import UsageError
 
 from hasim.course.errors import ExerciseError
 from hasim.course.lessons.checkpoints import RecordedCell, parse_cells
-from hasim.course.lessons.compiled import COMPILED_SUFFIX, LESSONS, Edition, Lesson, get_lesson, read_lesson
-from hasim.course.lessons.navigation import format_index
+from hasim.course.lessons.compiled import COMPILED_SUFFIX, Edition, Lesson, get_lesson, read_lesson
 from hasim.course.lessons.notebooks import OPEN_NOTEBOOK, detect_command_language, language
 from hasim.course.lessons.registry import register_activities
 from hasim.i18n import translate
 from hasim.lab import kernel
-from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
+from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
-from hasim.lab.notebook import PAGE, display_markdown, find_variable_name
-from hasim.lab.record import read_done_keys
+from hasim.lab.notebook import find_variable_name
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
 
@@ -40,7 +38,7 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
     lang : str, optional
         The interface language. Defaults to the notebook's language.
     tools : {"crm", "pcs"}, optional
-        The commands that the lesson and the buttons use. Defaults to the edition that the notebook's folder names.
+        The commands that the lesson and the buttons use. Defaults to those of the notebook's edition.
 
     Returns
     -------
@@ -76,12 +74,10 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
 
 def open_lesson(lesson: Lesson, edition: Edition, *, has_checkpoints: bool = True) -> Board:
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
-    # Only an instructor's own lesson has a folder.
-    OPEN_NOTEBOOK.edition = edition if lesson.folder else None
+    OPEN_NOTEBOOK.edition = edition
     session = lesson.setups[edition.tools].create_session(edition.lang)
-    session.replay.tools = edition.tools
     cells = _read_checkpoints(lesson, edition.tools, session) if has_checkpoints else []
-    kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang, edition.tools)
+    kernel.CURRENT.lesson = follower = LessonFollower(lesson, cells, session.lang)
     register_cell_hook()
     board = follower.open_board(session, title="session")
     if "scores" in lesson.topics:
@@ -158,28 +154,3 @@ def _read_checkpoints(lesson: Lesson, tools: str, session: Session) -> list[Reco
     file_name = lesson.get_checkpoints_path(tools).name
     print(translate("lesson.no_checkpoints", session.lang, file=file_name), file=sys.stderr)
     return []
-
-
-def show_progress(*, lang: str | None = None) -> None:
-    """Display a Continue button, and a table of the lessons with the number of cards that are done in each.
-
-    Progress covers the notebooks in the same folder as the current one. It is read from their autosaves, and from the
-    copies that the browser keeps of them.
-
-    Parameters
-    ----------
-    lang : str, optional
-        The interface language. Defaults to the notebook's language.
-
-    Examples
-    --------
-    >>> show_progress(lang="en")
-    {...Your progress is not recorded because autosave is turned off.'}
-    """
-    lang = lang or language()
-    folder = get_autosave_folder()
-    if folder is None:
-        text = f"{format_index(LESSONS, lang)}\n\n{translate('course.progress.off', lang)}"
-    else:
-        text = format_index(LESSONS, lang, read_done_keys(folder, PAGE.browser_records))
-    display_markdown(text)

@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from copy import copy
 from dataclasses import replace
 from datetime import date
 from enum import IntEnum
@@ -46,6 +47,7 @@ from hasim.session import Session
 
 ActivityT = TypeVar("ActivityT", bound=Activity)
 _PARTIAL_INFIX = "/partial-"
+_SHOWS_HINT_KEY = "shows_hint"
 
 
 class FeedbackLevel(IntEnum):
@@ -187,6 +189,9 @@ class ExercisePanel:
         self.board = board or self._create_board()
         self.board.controller.investigating = investigating or self._is_incident
         self.board.controller.graded = True
+        if self._has_own_board:
+            self.board.view.is_task = True
+            DOCK.send_state()
         resumed = self._has_own_board and self._resume()
         self._choices = self._list_choices()
         self._is_auto_checked = bool(exercise.table.get("live")) and is_graded and self._has_full_feedback
@@ -199,19 +204,22 @@ class ExercisePanel:
             self.leave_trial()
         self._checked_session = self.session.fork()
         """The session as it was at the last check."""
+        self._checked_hash = hash_attempts(self.session)
         self._shows_hint = False
-        result, self._observations = self._read_saved_result()
-        self._set_result(result)
+        self._observations: list[str] = []
+        self._set_result(self._restore_check())
         if self.result:
             self._progress.mark_done()
         self.card = TaskCard("exercise", self.board.view, lang)
         self.board.controller.observe(lambda _: self._report_errors(self._follow_cluster), "revision")
-        if self._needs_auto_check and self.session.history:
+        if self._needs_auto_check and (self.session.history or self.result is not None):
             self._update_result()
         remark = ""
         if resumed:
             remark = translate("exercise.revised" if self._is_superseded else "exercise.restored", lang)
         self._show(remark)
+        if self.board.controller.investigating:  # The resource is chosen when the diagram appears.
+            self.board.controller.selected = ""
 
     @property
     def session(self) -> Session:
@@ -252,7 +260,7 @@ class ExercisePanel:
         """Restore the autosaved session and return whether it contains earlier work."""
         autosave = self.board.controller.autosave
         if autosave is not None and autosave.resumable is not None and self._find_variant(autosave.resumable.header):
-            autosave.resume(progress=lambda done, total: None)
+            autosave.resume()
         # The restored session may belong to another revision or variant of the exercise.
         self.exercise = self._find_variant(self.session.replay.header) or self.exercise
         if autosave is not None and autosave.message:  # The replay was incomplete, so the saved result is stale.
@@ -261,24 +269,28 @@ class ExercisePanel:
         has_result = RESULT_KEY in self.session.replay.header
         return bool(has_inputs or self.answer or has_result)
 
-    def _read_saved_result(self) -> tuple[ExerciseResult | None, list[str]]:
-        """Return the saved result and its observations. A failure is discarded if the inputs have changed since."""
+    def _restore_check(self) -> ExerciseResult | None:
+        """Return the saved result of the last check, and restore what the card showed with it."""
         header = self.session.replay.header
         saved = header.get(RESULT_KEY, {})
         result = parse_result(saved)
-        if result is None or isinstance(self.exercise, Question):
-            return result, []
+        if result is None:
+            return None
+        self._shows_hint = saved.get(_SHOWS_HINT_KEY) is True
+        if isinstance(self.exercise, Question):
+            return result
         if saved.get(REVISION_KEY, header.get(REVISION_KEY)) not in (None, self.exercise.setup.revision):
-            return None, []  # The goals have changed since the check. The record still has an earlier pass.
-        if result.done:
-            return result, []
-        # A failed task is saved with observations (one text per goal) and a hash of its inputs.
+            return None  # The goals have changed since the check. The record still has an earlier pass.
+        self._checked_hash = str(saved.get("inputs"))
+        if isinstance(position := saved.get("position"), int):
+            checked = copy(self.session)
+            checked.replay.seek(position)
+            if hash_attempts(checked) == self._checked_hash:  # Otherwise, other commands have replaced those inputs.
+                self._checked_session = checked.fork()
         observations = saved.get("observations")
-        if saved.get("inputs") != hash_attempts(self.session) or not isinstance(observations, list):
-            return None, []
-        if not self._has_full_feedback:
-            return result, []
-        return result, [str(observation) for observation in observations]
+        if isinstance(observations, list) and self._has_full_feedback:
+            self._observations = [str(observation) for observation in observations]
+        return result
 
     def _find_variant(self, header: Mapping[str, Any]) -> Activity | None:
         """Return the activity of a saved session, or None if the session does not belong to this panel."""
@@ -313,9 +325,7 @@ class ExercisePanel:
     @property
     def _is_outdated(self) -> bool:
         """Whether the learner has done more than wait since the last check."""
-        now = [id(step) for step in list_attempts(self.session.history)]
-        checked = [id(step) for step in list_attempts(self._checked_session.history)]
-        return now != checked
+        return hash_attempts(self.session) != self._checked_hash
 
     def _follow_cluster(self) -> None:
         if self._needs_auto_check and self.session.world is not self._checked_session.world:
@@ -359,9 +369,10 @@ class ExercisePanel:
         result = self._evaluate()
         # A hint stays visible while it applies. The learner must ask for a different one.
         has_same_hint = self.result is not None and self.result.hint == result.hint
-        self._shows_hint = self._shows_hint and has_same_hint
+        self._set_hint_shown(self._shows_hint and has_same_hint)
         self._set_result(result)
         self._checked_session = self.session.fork()
+        self._checked_hash = hash_attempts(self.session)
         self._observations = self._list_observations(result) if self._has_full_feedback else []
         if result:
             self._record_result(result)
@@ -375,9 +386,10 @@ class ExercisePanel:
             for key, value in self.exercise.setup.stamp.items():
                 self.session.replay.set_metadata(key, value)
         saved = serialize_result(result) | {REVISION_KEY: self.exercise.setup.revision}
-        if not result and isinstance(self.exercise, Task):
-            # The hash later shows whether this failure still describes the cluster.
-            saved |= {"inputs": hash_attempts(self.session), "observations": self._observations}
+        if isinstance(self.exercise, Task):
+            # The hash later shows whether the result still describes the cluster.
+            saved |= {"inputs": self._checked_hash, "position": len(self._checked_session.history)}
+            saved |= {"observations": self._observations, _SHOWS_HINT_KEY: self._shows_hint}
         # `done` is None for a quiz without an answer.
         self.session.replay.set_metadata(RESULT_KEY, saved if result.done is not None else None)
         self._freeze_attempt(result)
@@ -399,8 +411,15 @@ class ExercisePanel:
         """Check the cluster, and show the hint for its current state."""
         if not self.check() and not self._shows_hint:
             self._record_help("hints", self._help_used.get("hints", 0) + 1)
-        self._shows_hint = True
+        self._set_hint_shown(True)
         self._render()
+
+    def _set_hint_shown(self, is_shown: bool) -> None:
+        """Show or hide the hint of the last check, and save that with its result."""
+        saved = self.session.replay.header.get(RESULT_KEY)
+        if is_shown != self._shows_hint and isinstance(saved, dict):
+            self.session.replay.set_metadata(RESULT_KEY, saved | {_SHOWS_HINT_KEY: is_shown})
+        self._shows_hint = is_shown
 
     def _list_solution(self) -> Inputs:
         if isinstance(self.exercise, Task) and not self.exercise.is_exam:
@@ -661,7 +680,8 @@ class ExercisePanel:
         return actions
 
     def _create_hint_action(self) -> CardAction:
-        result = self.result if self.session.world is self._checked_session.world else None
+        is_current = self.session.world is self._checked_session.world and not self._is_outdated
+        result = self.result if is_current else None
         is_shown = result is not None and (self._render_hints() or result.hint in self._observations)
         return self._create_action("next_hint", self.show_hint, enabled=not is_shown)
 
@@ -728,13 +748,16 @@ def _render_attempt(attempt: str, lang: str) -> str:
 
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:
     """Convert a result to the form that is stored in a session file."""
-    return {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
+    saved = {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
+    return saved | {"trial": [dict(entry) for entry in result.trial], "warnings": result.warnings}
 
 
 def parse_result(data: Any) -> ExerciseResult | None:
     """Parse a result saved in a session header, or return None if it is invalid."""
     try:
         goals = tuple((str(text), bool(met)) for text, met in data["marks"])
-        return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]))
+        trial = tuple(map(dict, data.get("trial", ())))
+        warnings = tuple(map(str, data.get("warnings", ())))
+        return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]), trial, warnings)
     except (TypeError, KeyError, ValueError):
         return None

@@ -13,7 +13,6 @@ from html import escape
 from itertools import count
 from pathlib import Path
 from typing import Any, Final, NamedTuple, Protocol
-from weakref import WeakValueDictionary
 
 import ipywidgets as widgets
 from IPython.core.getipython import get_ipython
@@ -49,6 +48,7 @@ from hasim.lab.notebook import (
     is_unrequested,
     rebind_variables,
 )
+from hasim.lab.record import RECORD
 from hasim.lab.widgets.base import create_button
 from hasim.lab.widgets.static_copy import StaticCopy
 from hasim.lab.widgets.toolbar import NOTE_STYLE
@@ -91,10 +91,9 @@ class LessonFollower:
     runs on the cluster as it is. So does every cell of a project, whose cluster is the learner's solution to a task.
     """
 
-    def __init__(self, lesson: Lesson, cells: Sequence[RecordedCell], lang: str, tools: str) -> None:
+    def __init__(self, lesson: Lesson, cells: Sequence[RecordedCell], lang: str) -> None:
         self.lesson = lesson
         self._lang = lang
-        self._tools = tools
         # Test whether the running cell is the set-up cell, `cells[0]`, by its ID or by IPython's last input.
         self._uses_ids = bool(cells) and get_cell_id() == cells[0].id
         history_manager = getattr(get_ipython(), "history_manager", None)
@@ -107,8 +106,6 @@ class LessonFollower:
         """The Board of each cluster, by the index of the cell that opens it."""
         self._progress: dict[int, ClusterProgress] = {}
         """The progress on each cluster, by the same index."""
-        self._views_by_added_cell: WeakValueDictionary[str, BoardView] = WeakValueDictionary()
-        """The Board on which each added cell first ran, by cell id."""
         self.last_index = 0
         """The index of the lesson's cell that ran last."""
         self.entry: Entry | None = None
@@ -135,14 +132,15 @@ class LessonFollower:
             if not is_usable:
                 self._reset(opening=index, index=index, reset=Reset(progress.get_checkpoint(index + 1)))
         progress.mark_reached(board.session)
+        _bind_variables(board)
         self.schedule_checkpoints()
         return board
 
     def _create_board(self, session: Session, title: str) -> Board:
         """Create a Board with the lesson's settings, and resume its saved session."""
+        session.replay.tools = detect_command_language()
         board = Board(session, title=title)
         controller = board.controller
-        controller.tools = self._tools
         controller.pause_seconds = self.lesson.pause_seconds
         controller.has_quick_clicks = False
         controller.graded = self.is_project
@@ -163,10 +161,11 @@ class LessonFollower:
             # A cell that the learner has added stays with the Board on which it first ran.
             is_cell_magic = source.lstrip().startswith("%%")
             if self._uses_ids and cell_id and is_cell_magic and kernel.CURRENT.view:
-                view = self._views_by_added_cell.setdefault(cell_id, kernel.CURRENT.view)
-                DOCK.activate(view)
+                DOCK.activate(DOCK.find_used_board(cell_id) or kernel.CURRENT.view)
         elif self._cells[index].source.strip() != source.strip():  # The learner has edited the cell.
             self._move_to_cell(index)
+        elif DOCK.resuming:  # The cell only comes back, and must leave the lesson's cluster and its open step alone.
+            self._running_index = index
         else:
             self._running_index = index
             # A cell with a session header opens a new cluster, which closes all open steps.
@@ -369,7 +368,8 @@ class LessonFollower:
         """Show the Board that a cell of the lesson opens, if any, from its recording and without its code."""
         for index, cell in enumerate(self._cells):
             if cell.id == cell_id and cell.header:
-                self._activate_board(index)
+                with DOCK.resume():
+                    self._activate_board(index)
 
     def _activate_board(self, opening: int) -> None:
         """Activate the Board that the cell at `opening` opens, and create it if that cell has not run."""
@@ -382,7 +382,7 @@ class LessonFollower:
         board = self._boards[opening]
         DOCK.add(board.view)
         kernel.activate(board.view)
-        get_namespace().update(session=board.session, board=board)
+        _bind_variables(board)
 
     def _create_session(self, opening: int) -> Session:
         session = Session._from_header({**self._cells[opening].header, "lang": self._lang})
@@ -417,7 +417,7 @@ class LessonFollower:
         was_told = isinstance(entry, Reset) and self._reset(opening, index, entry)
         board = self._boards[opening]
         self._get_progress(opening).enter(index, board.session, entry)
-        get_namespace().update(session=board.session, board=board)
+        _bind_variables(board)
         return was_told
 
     def _explain_reset(self, index: int, reset: Reset, session: Session) -> str:
@@ -509,6 +509,15 @@ class LessonFollower:
         return any(
             self._get_progress(index).compute_checkpoint() for index, cell in enumerate(self._cells) if cell.header
         )
+
+
+def _bind_variables(board: Board) -> None:
+    """Make ``session`` and ``board`` those of a Board. Of the Boards that resume, only the recorded one gets them."""
+    title = board.view.title
+    if not DOCK.resuming:
+        RECORD.update_screen(RECORD.screen | {"lesson": title})
+    if RECORD.screen["lesson"] in (title, ""):
+        get_namespace().update(session=board.session, board=board)
 
 
 def _read_marks(session: Session) -> dict[str, object]:

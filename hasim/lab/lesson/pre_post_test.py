@@ -29,7 +29,8 @@ def short_test(phase: str, *, lang: str | None = None) -> PrePostTestPanel:
     Parameters
     ----------
     phase : {"before", "after"}
-        Which test to show. The "after" test also reports the score of the "before" test.
+        Which test to show. The "after" test waits for a click on its button. It also reports the score of
+        the "before" test.
     lang : str, optional
         The interface language. Defaults to the notebook's language.
 
@@ -64,7 +65,15 @@ class PrePostTestPanel:
         self.answers = _list_first_answers(phase)
         self._questions = _list_questions(phase)
         self.card = Card("test", lang)
-        self._advance()
+        if phase == AFTER and not self.answers:
+            self._offer_start()
+        else:
+            self._advance()
+
+    def _offer_start(self) -> None:
+        """Show a button in place of the first question, which a learner could take for one of the first test."""
+        start = CardAction("start", translate("quiz.start_after", self.lang), self._advance)
+        self.card.show("open", render_note(translate("quiz.after_course", self.lang)), actions=[start])
 
     def _ask(self) -> None:
         """Show the first unanswered question."""

@@ -7,13 +7,14 @@ from contextlib import suppress
 from html import escape
 
 from hasim.course.learner.record import NotebookRecord
+from hasim.course.lessons.compiled import load_builtin
 from hasim.course.lessons.notebooks import detect_command_language, language
 from hasim.course.lessons.project import PROJECT, build_sample_project, export_own_project
+from hasim.course.lessons.saved_lessons import list_renamed, read_saved_lessons
 from hasim.export.markdown import render_markdown
 from hasim.export.script import FILE_NAME, export_script
 from hasim.host_files import read_text
 from hasim.i18n import translate
-from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.notebook import display_output
 from hasim.lab.widgets.html_fragments import render_download_link
@@ -33,16 +34,15 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
     lang : str, optional
         The language of the comments. Defaults to the notebook's language.
     tools : {"crm", "pcs"}, optional
-        The edition of the project. Defaults to that of the current lesson.
+        The edition of the project. Defaults to that of the notebook.
 
     Examples
     --------
     >>> export_project(lang="en", tools="pcs")
     {...the sample solution of lesson 10...pcs cluster setup...}
     """
-    session = kernel.CURRENT.session
-    lang = lang or (session.lang if session else language())
-    tools = tools or (session.replay.tools if session else detect_command_language())
+    lang = lang or language()
+    tools = tools or detect_command_language()
     record = _read_record()
     own = None if record is None else export_own_project(record, tools, lang)
     script = own or export_script(build_sample_project(tools).world, tools, lang)
@@ -63,6 +63,11 @@ def export_project(*, lang: str | None = None, tools: str | None = None) -> None
 
 
 def _read_record() -> NotebookRecord | None:
+    """Return the record of the project's notebook that was worked on last, under any name."""
+    folder = get_notebook_folder()
+    copies = read_saved_lessons([folder / PROJECT_FILE, *list_renamed(folder, load_builtin())])
+    paths = [saved.path for saved in copies if saved.name == PROJECT.name and saved.has_work]
     with suppress(OSError, ValueError, RecursionError):
-        return NotebookRecord.from_notebook(json.loads(read_text(str(get_notebook_folder() / PROJECT_FILE))))
+        path = paths[-1] if paths else folder / PROJECT_FILE
+        return NotebookRecord.from_notebook(json.loads(read_text(str(path))))
     return None

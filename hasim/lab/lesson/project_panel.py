@@ -21,7 +21,6 @@ from hasim.lab.widgets.card import (
     render_warnings,
 )
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.replay.files.autosave_journal import RESULT_KEY
 from hasim.session import Session
 
 
@@ -40,8 +39,8 @@ class ProjectPanel(ExercisePanel):
 
     def _restore_results(self) -> None:
         """Recompute the results of a passed test after a kernel restart."""
-        if self.session.replay.header[RESULT_KEY].get("inputs") != hash_attempts(self.session):
-            # The cluster has changed since it passed, so test the copy that was saved for grading.
+        if hash_attempts(self._checked_session) != self._checked_hash:
+            # The inputs that passed are no longer in the history, so test the copy that was saved for grading.
             attempt = RECORD.get_attempt(identify_attempt(self._task))
             if not attempt:
                 return
@@ -58,8 +57,6 @@ class ProjectPanel(ExercisePanel):
 
     def _record_result(self, result: ExerciseResult) -> None:
         super()._record_result(result)
-        saved = self.session.replay.header[RESULT_KEY]
-        self.session.replay.set_metadata(RESULT_KEY, {**saved, "inputs": hash_attempts(self.session)})
         self._update_cases(is_passed=bool(result))
 
     def run_test(self) -> None:

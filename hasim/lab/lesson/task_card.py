@@ -6,7 +6,6 @@ from textwrap import indent
 from typing import Any
 from uuid import uuid4
 
-from hasim.core.cib.secrets import mask_text
 from hasim.course import ExerciseResult
 from hasim.course.goals.log_answers import parse_command
 from hasim.i18n import translate
@@ -14,7 +13,7 @@ from hasim.i18n.notices import translate_notices
 from hasim.lab.board_view import BoardView
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.answer_form import AnswerForm, choose_running_node, format_answer, is_answer
-from hasim.lab.panels.terminal import TerminalPane
+from hasim.lab.panels.terminal import TerminalPane, list_uncommitted
 from hasim.lab.panels.terminal_messages import TerminalMessage
 from hasim.lab.widgets.card import Card, CardStatus, render_note
 from hasim.replay.log.inputs import SettleAction, WaitAction
@@ -92,12 +91,8 @@ class TaskCard(TerminalPane, Card):
         if not (self.content and self.content["has_terminal"]):
             return
         note = ""
-        lines = [line for terminal in self._terminals.values() for line in terminal.pending_lines]
-        if lines:
-            from hasim.course.activities.diagnosis import list_edits  # Not needed for the first cluster view.
-
-            if edits := list_edits(lines):
-                note = render_note(translate("clue.uncommitted", self._lang, command=mask_text(edits[-1])))
+        if edits := list_uncommitted(self._terminals.values()):
+            note = render_note(translate("clue.uncommitted", self._lang, command=edits[-1]))
         self.content = {**self.content, "details": note + self._details}
 
     def render_transcript(self, steps: Sequence[Step]) -> str:

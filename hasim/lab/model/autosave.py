@@ -29,8 +29,10 @@ from hasim.lab.notebook import get_cell_id, get_parent_message
 from hasim.lab.record import RECORD
 from hasim.replay.files import autosave_journal
 from hasim.replay.log.inputs import CHECKSUM_KEY
+from hasim.replay.log.size import SessionSizeError
 from hasim.replay.log.steps import SETUP_KEY
 from hasim.session import ReplayError, Session, SessionError
+from hasim.views.progress import show_replay_progress
 
 ProgressCallback = Callable[[int, int], None]
 
@@ -97,7 +99,7 @@ class Autosave:
         except SessionError as error:
             self._back_up("save.backup.unreadable", error=error)
             return
-        if contents is None or not (contents.input_count or contents.learner_metadata):
+        if contents is None or not (contents.input_count or contents.learner_metadata or contents.replaced):
             return
         self.resumable = contents
 
@@ -205,6 +207,11 @@ class Autosave:
     def _record_error(self, error: Exception) -> None:
         self.error = str(getattr(error, "strerror", None) or error)
 
+    def keep_start(self) -> None:
+        """Save the session even before its first input, because no cell can create its cluster again."""
+        self._written = True
+        self.save()
+
     def archive(self) -> None:
         """Copy the file to another name before the Board opens another session."""
         if self._written:
@@ -213,15 +220,19 @@ class Autosave:
 
     # -- resuming ---------------------------------------------------------------------------------------------------
 
-    def resume(self, progress: ProgressCallback) -> None:
-        """Restore the earlier session. Its file is archived if it cannot be replayed completely."""
+    def resume(self, progress: ProgressCallback | None = None) -> None:
+        """Restore the earlier session. Its file is archived if it cannot be replayed completely.
+
+        By default, a long replay shows its progress below the running cell.
+        """
         contents = self.resumable
         self.resumable = None
         if contents is None:
             return
         try:
             header = {**contents.header, "lang": self._state.session.lang}
-            branches = restore_branches(contents, header, self._lang, progress)
+            with show_replay_progress(self._lang) as show_progress:
+                branches = restore_branches(contents, header, self._lang, progress or show_progress)
         except ReplayError as error:  # This can happen after an upgrade. Resume the part that can be replayed.
             self._back_up("save.backup.partial", error=error, count=len(error.partial_session.history))
             branches = BranchSet.from_sessions(
@@ -245,7 +256,7 @@ class Autosave:
         self.is_quiet = True
         if self.has_other_start:
             self.decline_resume()
-        self.resume(lambda done, total: None)
+        self.resume()
 
     def decline_resume(self) -> None:
         """Archive the earlier session and start a new file."""
@@ -280,7 +291,7 @@ def build_saved_state(branches: BranchSet, header: Mapping[str, Any]) -> autosav
         if name != branches.name and has_same_nodes and not _is_temporary_branch(session, branches):
             others.append(_build_branch_log(name, session))
     current = _build_branch_log(branches.name, branches.current)
-    return autosave_journal.SavedState(header, current, tuple(others))
+    return autosave_journal.SavedState(header, current, tuple(others), replaced=branches.current._list_replaced())
 
 
 def _build_branch_log(name: str, session: Session) -> autosave_journal.BranchLog:
@@ -292,7 +303,7 @@ def _build_branch_log(name: str, session: Session) -> autosave_journal.BranchLog
 def _has_inputs(saved: autosave_journal.SavedState) -> bool:
     logs = (saved.current, *saved.others)
     has_learner_metadata = any(name in saved.header for name in autosave_journal.LEARNER_KEYS)
-    return has_learner_metadata or any(log.done or log.undone for log in logs)
+    return has_learner_metadata or bool(saved.replaced) or any(log.done or log.undone for log in logs)
 
 
 def is_prefix_of(saved: autosave_journal.SavedState, contents: autosave_journal.JournalContents) -> bool:
@@ -327,6 +338,8 @@ def restore_branches(
     for data, checksum in zip(inputs, (*contents.checksums, *no_checksums), strict=False):
         try:
             current.apply({**data, CHECKSUM_KEY: checksum})
+            if not current._size.allows(len(inputs)):
+                raise SessionSizeError(translate("session.too_large", lang))
         except Exception as error:
             if played:
                 raise ReplayError(str(error), current) from error
@@ -341,6 +354,7 @@ def restore_branches(
             played += len(other_done) + len(other_undone)
             progress(played, contents.input_count)
     current.replay.seek(len(done))
+    current._restore_replaced(contents.replaced)
     return BranchSet.from_sessions(sessions, contents.current_name, lang)
 
 
@@ -388,7 +402,12 @@ def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
     if cell := get_cell_id():
         message_header = get_parent_message().get("header") or {}
         return hash_text(cell), str(message_header.get("msg_id", ""))
+    # With a constant execution id, Boards with equal headers are numbered in order of creation.
+    return hash_start(header), "one"
+
+
+def hash_start(header: Mapping[str, Any]) -> str:
+    """Return the key under which a Board that belongs to no cell is saved."""
     ignored = ("lang", autosave_journal.VERSION_KEY, autosave_journal.REVISION_KEY)
     start = {name: value for name, value in header.items() if name not in ignored}
-    # With a constant execution id, Boards with equal headers are numbered in order of creation.
-    return hash_text(json.dumps(start, sort_keys=True)), "one"
+    return hash_text(json.dumps(start, sort_keys=True))

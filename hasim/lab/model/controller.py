@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
+from weakref import WeakSet
 
 from hasim.core.configuration import MONITOR_SECONDS
 from hasim.course.lessons.notebooks import detect_command_language
@@ -57,6 +58,8 @@ class BoardController(ObservableBoardState):
         self.prediction_log = PredictionLog(self._save_predictions)
         self.task_terminals: dict[str, Terminal] = {}
         """The terminal of each node that the task cards of this cluster share."""
+        self.terminals: WeakSet[Terminal] = WeakSet()
+        """All terminals on this cluster, including those of the Board."""
         self.autosave: Autosave | None = None
 
     def enable_autosave(self, path: str) -> None:

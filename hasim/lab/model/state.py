@@ -11,6 +11,7 @@ from hasim.i18n import translate
 from hasim.lab.model.branches import BranchError, BranchSet
 from hasim.lab.model.errors import report_error
 from hasim.lab.model.user_actions import StepOutcome
+from hasim.replay.log.size import SessionSizeError
 from hasim.session import Session, VerbError
 
 CAPTION = "#caption"
@@ -71,6 +72,8 @@ class ObservableBoardState(HasTraits):
     """The resource that the user last selected, which the timeline shows."""
     explained = Unicode()
     """The resource or node that is explained instead of the selected resource, `CAPTION`, or ""."""
+    uncommitted = Tuple()
+    """The changes that were typed at a crm prompt and not committed, without their secrets."""
 
     def __init__(self, session: Session, lang: str) -> None:
         super().__init__(session=session, branches=BranchSet(session, lang), nodes=session.nodes)
@@ -79,6 +82,8 @@ class ObservableBoardState(HasTraits):
         self._shown_world = self._last_revealed_world = session.world
         self.captioned_steps = range(0)
         """The indexes of the steps that the diagram's caption describes."""
+        self.has_lost_lines = False
+        """Whether `uncommitted` was typed in an earlier kernel, so that its prompt is gone."""
         self.is_in_step = False
         """Whether `run_step` is calling its action. A refresh will follow."""
         self.is_ticking = False
@@ -203,7 +208,7 @@ class ObservableBoardState(HasTraits):
             self.outcome.error = translate("board.unsupported", self.lang, error=error)
         except BranchError as error:
             self.outcome = StepOutcome(error=str(error))
-        except VerbError as error:
+        except (VerbError, SessionSizeError) as error:
             self.outcome.error = str(error)
         except Exception as error:
             self.outcome.error = self.handle_error(error)
@@ -213,7 +218,9 @@ class ObservableBoardState(HasTraits):
 
     def replace_branches(self, branches: BranchSet, note: str = "") -> None:
         """Replace all branches, after restoring a saved session or opening another one."""
-        for session in branches.sessions.values():  # Saved work does not record that it came from a private file.
+        # Saved work records neither the edition nor that it came from a private file.
+        for session in branches.sessions.values():
+            session.replay.tools = session.replay.tools or self.session.replay.tools
             session._restrict_mode(self.session._allowed_mode)
 
         def replace() -> None:

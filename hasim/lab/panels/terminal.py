@@ -1,6 +1,7 @@
 """The terminal, which has a tab for each node."""
 
 from collections import deque
+from collections.abc import Iterable
 from dataclasses import asdict
 from typing import Any, cast
 from uuid import uuid4
@@ -8,6 +9,7 @@ from uuid import uuid4
 import ipywidgets as widgets
 import traitlets
 
+from hasim.core.cib.secrets import mask_text
 from hasim.i18n import translate
 from hasim.lab.model.controller import BoardController
 from hasim.lab.panels.terminal_messages import (
@@ -22,6 +24,7 @@ from hasim.lab.panels.terminal_messages import (
 from hasim.lab.widgets.frontend_widget import STATIC, FrontendWidget, create_json_trait
 from hasim.replay.log.inputs import ECHO_KEY, RunAction
 from hasim.replay.terminal import ClosedMode, EditorMode, PromptMode, RunningMode, Terminal
+from hasim.replay.terminal.state import to_plain_text
 
 MODE_NAMES = {PromptMode: "prompt", RunningMode: "running", EditorMode: "editor", ClosedMode: "closed"}
 MAX_REMEMBERED_REPLIES = 100
@@ -76,6 +79,7 @@ class TerminalPane(FrontendWidget):
         """The terminal of the selected node."""
         if self._node not in self._terminals:
             self._terminals[self._node] = Terminal(self._controller.session, self._node, self._lang)
+            self._controller.terminals.add(self._terminals[self._node])
         return self._terminals[self._node]
 
     def refresh(self) -> None:
@@ -98,6 +102,9 @@ class TerminalPane(FrontendWidget):
         text = terminal.text
         if isinstance(mode, ClosedMode):
             text += translate("panel.terminal.offline", self._lang, node=node) + "\n"
+        if self._controller.has_lost_lines:
+            lines = "".join(f"  {to_plain_text(line)}\n" for line in self._controller.uncommitted)
+            text += f"{translate('panel.terminal.lost_lines', self._lang)}\n{lines}"
         with self.hold_sync():
             self.text = text
             self.state = cast(TerminalState, state)
@@ -118,9 +125,18 @@ class TerminalPane(FrontendWidget):
             try:
                 if completion := self._dispatch(message["request"]):
                     reply["completion"] = completion
+                if message["request"]["type"] == "submit" or not self._controller.has_lost_lines:
+                    self._note_uncommitted()
                 self.refresh()
             finally:
                 self.reply = reply
+
+    def _note_uncommitted(self) -> None:
+        """Tell the controller which changes wait for a commit, so that the next kernel can report their loss."""
+        controller = self._controller
+        terminals = sorted(controller.terminals, key=lambda terminal: terminal.node)
+        controller.has_lost_lines = False
+        controller.uncommitted = tuple(list_uncommitted(terminals))
 
     def _dispatch(self, request: TerminalRequest) -> TerminalLine | None:
         """Pass a request to the selected terminal. Return the completed line if it asks for a completion."""
@@ -165,6 +181,16 @@ class TerminalPane(FrontendWidget):
         has_save_failed = isinstance(mode, EditorMode) and mode.error
         if not has_save_failed and not self._controller.outcome.error:
             self._editor_keys.pop(self._node, None)
+
+
+def list_uncommitted(terminals: Iterable[Terminal]) -> list[str]:
+    """Return the changes that were typed at a crm prompt and not committed, without their secrets."""
+    lines = [line for terminal in terminals for line in terminal.pending_lines]
+    if not lines:
+        return []
+    from hasim.course.activities.diagnosis import list_edits  # Not needed for the first cluster view.
+
+    return [mask_text(edit) for edit in list_edits(lines)]
 
 
 class TerminalPanel:

@@ -1,8 +1,8 @@
 """The autosave file: a valid session file that is updated after every input.
 
-New inputs are appended; any other change rewrites the file. Undone inputs and other branches are stored in the
-header under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another process has
-modified the file, writing raises `JournalConflictError` instead of overwriting its session.
+New inputs are appended; any other change rewrites the file. Undone inputs, other branches, and replaced sessions are
+stored in the header under ``kept``. A partial last line, left by a killed process, is dropped on reading. If another
+process has modified the file, writing raises `JournalConflictError` instead of overwriting its session.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import json
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from hasim.replay.log.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
 
@@ -44,6 +44,13 @@ class BranchLog:
     undone: tuple[SessionInput, ...] = ()
 
 
+class ReplacedSession(NamedTuple):
+    """The file of a session that an adoption has replaced, and the number of inputs that were adopted instead."""
+
+    text: str
+    adopted_count: int
+
+
 @dataclass(frozen=True, slots=True)
 class SavedState:
     """All branches of a session, and the learner's predictions as JSON data."""
@@ -52,6 +59,7 @@ class SavedState:
     current: BranchLog
     others: tuple[BranchLog, ...] = ()
     predictions: list[Any] = field(default_factory=list)
+    replaced: tuple[ReplacedSession, ...] = ()
 
     def dumps(self) -> str:
         """Return the text of the session file."""
@@ -67,6 +75,8 @@ class SavedState:
             extra["others"] = [_serialize_branch(other) for other in self.others]
         if self.predictions:
             extra["predictions"] = self.predictions
+        if self.replaced:
+            extra["replaced"] = [list(session) for session in self.replaced]
         return {**self.header, AUTOSAVE_KEY: extra} if extra else dict(self.header)
 
 
@@ -88,6 +98,7 @@ class JournalContents:
     is_truncated: bool = False
     predictions: tuple[Any, ...] = ()
     checksums: tuple[Any, ...] = ()
+    replaced: tuple[ReplacedSession, ...] = ()
 
     @property
     def done(self) -> tuple[Any, ...]:
@@ -148,7 +159,15 @@ def parse_journal(text: str) -> JournalContents | None:
         is_truncated=is_truncated,
         predictions=_get_list(autosave_data, "predictions"),
         checksums=checksums,
+        replaced=tuple(_parse_replaced(_get_list(autosave_data, "replaced"))),
     )
+
+
+def _parse_replaced(items: Sequence[Any]) -> Iterator[ReplacedSession]:
+    for item in items:
+        match item:
+            case [str(text), int(adopted_count)]:
+                yield ReplacedSession(text, adopted_count)
 
 
 def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:

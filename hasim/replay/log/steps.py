@@ -19,11 +19,12 @@ from hasim.replay.log.inputs import (
     WriteAction,
     parse_input,
 )
+from hasim.replay.log.size import SessionSize
 from hasim.simulator.linux.shell.tty import Tty
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.simulator.tools.runtime.shell_runner import CommandResult, run_line, write_file
-from hasim.util.execution_budget import BudgetExceeded, limit_input, spend
+from hasim.util.execution_budget import INPUT_STEPS, INPUT_STEPS_PER_SIZE, BudgetExceeded, limit_input, spend
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import EventRecord
@@ -61,6 +62,7 @@ class Step:
     result: CommandResult
     world: World = field(repr=False)
     settled: bool = True
+    _size: SessionSize = field(default=SessionSize(), repr=False, compare=False)
     _derived: dict[str, Any] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     @property
@@ -132,7 +134,10 @@ def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
     seconds = (second.world.time - before.time) / 1000
     wait = replace(second.input, action=WaitAction(seconds))
     world = replace(second.world, records=first.records + second.records)
-    return replace(second, input=wait, world=world)
+    # A replay inspects the result only once.
+    saved_steps = INPUT_STEPS + INPUT_STEPS_PER_SIZE * first._size.cluster_size
+    size = replace(second._size, steps=second._size.steps - saved_steps)
+    return replace(second, input=wait, world=world, _size=size)
 
 
 def _serialize_view(view: ClusterStatus) -> dict[str, Any]:

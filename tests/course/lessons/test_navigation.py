@@ -15,6 +15,7 @@ from hasim.course.authoring.notebook import PREVIEW_NOTE
 from hasim.course.learner.record import RECORD_SUFFIX, NotebookRecord
 from hasim.course.lessons.compiled import LESSONS, Lesson, get_lesson
 from hasim.course.lessons.navigation import format_index, format_title
+from hasim.course.lessons.notebooks import find_lessons_folder
 from hasim.course.lessons.progress import list_cards
 from hasim.lab import show_progress, start_lesson
 from tests.support.lesson_runner import NOTEBOOKS
@@ -135,6 +136,28 @@ def test_index_reads_all_records_and_continues_with_the_latest(
     text = literal_eval(capsys.readouterr().out)["text/plain"]
     assert text.count("**2 of ") == 3
     assert LINK.findall(text)[0] == get_lesson(4).name
+
+
+@pytest.mark.parametrize(
+    ("edition", "url"), [("en", "my%20%28work%29.ipynb"), ("ja-pcs", "../ja-pcs/my%20%28work%29.ipynb")]
+)
+def test_index_links_to_the_work_under_any_name_and_in_any_edition(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], edition: str, url: str
+) -> None:
+    for folder in {"en", edition}:
+        (tmp_path / folder).mkdir()
+    blank = (find_lessons_folder() / edition / "07-quorum.ipynb").read_bytes()
+    notebook = json.loads(blank)
+    notebook["metadata"]["hasim_record"] = NotebookRecord(answers=dict.fromkeys(finish(7)[:2], True)).to_json()
+    (tmp_path / edition / "07-quorum.ipynb").write_bytes(blank)
+    (tmp_path / edition / "my (work).ipynb").write_text(json.dumps(notebook), encoding="utf-8")
+    monkeypatch.chdir(tmp_path / "en")
+    monkeypatch.setenv("HASIM_AUTOSAVE", "on")
+    show_progress(lang="en")
+    button, *rows = literal_eval(capsys.readouterr().out)["text/plain"].splitlines()
+    (row,) = (row for row in rows if "2 of " in row)
+    assert f"]({url})" in button
+    assert f"]({url})" in row
 
 
 def test_start_lesson_rejects_invalid_number() -> None:

@@ -53,6 +53,14 @@ def test_lesson_outside_its_folder_keeps_its_language(
     assert language() == expected
 
 
+def test_lesson_in_the_folder_of_another_edition_keeps_its_own(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    copy = tmp_path / "en" / "mine.ipynb"
+    copy.parent.mkdir()
+    copy.write_bytes((find_lessons_folder() / "ja-pcs" / "23-exam.ipynb").read_bytes())
+    monkeypatch.setenv("JPY_SESSION_NAME", str(copy))
+    assert (language(), detect_command_language()) == ("ja", "pcs")
+
+
 def test_language_falls_back_to_environment_then_locale(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LANG", "ja_JP.UTF-8")
     assert language() == "ja"

@@ -196,7 +196,7 @@ def test_rerun_restores_task(folder: Path, lang: str, notice: str) -> None:
     assert len(list(folder.glob("*.hasim.jsonl"))) == 1
 
 
-def test_rerun_shows_a_failed_check_only_for_the_checked_cluster(folder: Path) -> None:
+def test_rerun_shows_the_card_as_it_was(folder: Path) -> None:
     panel = cell("together/apart")
     panel.session.run("node1", "crm resource unmanage dns1")
     result = panel.check()
@@ -206,7 +206,25 @@ def test_rerun_shows_a_failed_check_only_for_the_checked_cluster(folder: Path) -
     assert again._render_goals() == panel._render_goals()
     assert "Hint: " not in panel.card.html + again.card.html
     again.session.run("node1", "crm resource manage dns1")
-    assert cell("together/apart").result is None
+    again.board.controller.refresh()
+    check_card_comes_back(again)
+    panel = cell("together/apart")
+    panel.show_hint()
+    panel = check_card_comes_back(panel)
+    panel.board.undo()
+    panel.board.standby("node1")  # The checked inputs are no longer in the history.
+    check_card_comes_back(panel)
+
+
+def check_card_comes_back(panel: ExercisePanel) -> ExercisePanel:
+    def describe(each: ExercisePanel) -> object:
+        buttons = {key: action.callback is not None for key, action in each.card.actions.items()}
+        return each._render_goals(), each._render_hints(), each._render_verdict(), buttons
+
+    before = describe(panel)
+    again = cell(panel.exercise.name)
+    assert describe(again) == before
+    return again
 
 
 def test_rerun_during_a_trial_returns_to_the_cluster_and_its_last_result(folder: Path) -> None:

@@ -74,7 +74,7 @@ def test_half_finished_notebook_has_the_same_progress_everywhere(
     with open_kernel(cells, autosave=tmp_path / "autosave") as lesson:
         lesson.run("start")
         places = {"lesson": [finish_card(lesson, card) for card in finished][-1]}
-        with patch("hasim.lab.lesson.course.display_markdown") as display:
+        with patch("hasim.lab.lesson.course_index.display_markdown") as display:
             show_progress(lang="en")
         places["index"] = display.call_args.args[0]
         record = RECORD._record.to_json()

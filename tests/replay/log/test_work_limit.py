@@ -1,10 +1,11 @@
 """The work of loading, masking, and reporting a session is limited, whatever the size of the cluster."""
 
 import json
+from random import Random
 
 import pytest
 
-from hasim import Session
+from hasim import Cluster, Session
 from hasim.export.report import render_report
 from hasim.replay.scenarios.running_cluster import _start_cluster_cached
 from hasim.session import ReplayError, SessionError
@@ -30,7 +31,8 @@ def count_loaded(text: str) -> int:
 
 @pytest.fixture
 def small_limit(monkeypatch):
-    monkeypatch.setattr("hasim.replay.serialization._MAX_WORK_STEPS", 300_000)
+    for name, steps in {"FREE_STEPS": 100_000, "MAX_SESSION_STEPS": 200_000, "MAX_RUNAWAY_STEPS": 300_000}.items():
+        monkeypatch.setattr(f"hasim.replay.log.size.{name}", steps)
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -46,7 +48,63 @@ def test_limit_does_not_depend_on_caches(small_limit, monkeypatch):
     assert count_loaded(text) == count_loaded(text)
 
 
+def repeat_until_refused(action):
+    with pytest.raises(SessionError, match="reached its size limit"):
+        _ = [action() for _ in range(1000)]
+
+
+def click(cluster, random):
+    """Do one of the things that the Board does, each of which runs its inputs in another way."""
+    match random.randrange(5):
+        case 0:
+            cluster.add_resource(f"r{len(cluster.history)}")
+        case 1:
+            with cluster._sample_inputs():
+                cluster.power("node2", on=random.random() < 0.5)
+        case 2:
+            for _ in range(20):
+                cluster.replay.tick(0.5)
+        case 3:
+            cluster.cleanup()
+            cluster.undo()
+        case 4:
+            cluster.run("node1", "crm_mon -1; journalctl")
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize("seed", range(10))
+def test_whatever_was_accepted_loads(small_limit, seed):
+    cluster, random = Cluster(3), Random(seed)
+    repeat_until_refused(lambda: click(cluster, random))
+    loaded = Cluster.loads(cluster.dumps())
+    assert (loaded.running(), loaded.time) == (cluster.running(), cluster.time)
+    assert loaded._size.steps == pytest.approx(cluster._size.steps, rel=0.01)
+
+
+def test_refused_input_changes_nothing(monkeypatch):
+    monkeypatch.setattr("hasim.replay.log.size.MAX_RUNAWAY_STEPS", 100_000)
+    session = Session("tutorial", lang="ja")
+    with pytest.raises(SessionError, match="サイズの上限"):
+        session.run("node1", "while :; do crm_mon -1; done")
+    assert session.history == ()
+    assert session.run("node1", "hostname").stdout == "node1\n"
+
+
+def test_file_far_past_the_limit_is_refused_near_its_start(small_limit):
+    accepted = Session.loads(format_file([]))
+    repeat_until_refused(lambda: [accepted.apply(data) for data in POWER_CYCLE])
+    assert count_loaded(format_file(POWER_CYCLE * 1000)) < len(accepted.history) / 2
+
+
+def test_file_with_too_many_inputs_is_not_replayed():
+    with pytest.raises(SessionError, match="more than 100,000 inputs"):
+        Session.loads(format_file([{"wait": 1}] * 100_001))
+
+
 def test_large_configuration_is_rejected(small_limit):
+    configure = json.loads(format_file([], 4, 100))["configure"]
+    with pytest.raises(SessionError, match="configuration is too large"):
+        Session("two-servers", nodes=["n0", "n1", "n2", "n3"], configure=configure)
     with pytest.raises(SessionError, match="configuration is too large"):
         Session.loads(format_file([], 4, 100))
 
@@ -54,7 +112,8 @@ def test_large_configuration_is_rejected(small_limit):
 def test_masking_is_limited(monkeypatch):
     session = Session("tutorial")
     session.run("node1", "mysql -phunter2")
-    monkeypatch.setattr("hasim.replay.serialization._MAX_WORK_STEPS", 1000)
+    monkeypatch.setattr("hasim.replay.serialization.FREE_STEPS", 0)
+    monkeypatch.setattr("hasim.replay.serialization._MASKING_REPLAYS", 0.5)
     with pytest.raises(SessionError, match="too large to mask"):
         session.to_link()
 
