@@ -37,7 +37,7 @@ OLD_KERNEL = (
     "nbclient==0.10.4",
 )
 """The oldest declared versions, and two packages whose constraints would exclude them."""
-OLD_JUPYTERLAB = ("jupyterlab==4.2.0", "ipywidgets==8.1.2", "jupyterlab-widgets==3.0.10")
+OLD_JUPYTERLAB = ("jupyterlab==4.7.0", "ipywidgets==8.1.2", "jupyterlab-widgets==3.0.10")
 NOTEBOOK_6 = ("notebook==6.5.7", "ipywidgets==7.7.1", "widgetsnbextension==3.6.10")
 KILLS = {"kill-2": 1, "kill-node2-2": 2}
 ANSWERS = {
@@ -181,7 +181,7 @@ def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) ->
 @pytest.mark.browser
 @pytest.mark.exhaustive
 def test_nothing_from_a_stranger_runs_in_the_oldest_declared_versions(page: Any, tmp_path: Path) -> None:
-    oldest = ("matplotlib==3.9.0", "jupyter-server==2.14.0", "nbformat==5.10.2")
+    oldest = ("matplotlib==3.9.0", "jupyter-server==2.19.0", "nbformat==5.10.2")
     python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB, *oldest)
     page = page.context.new_page()  # This JupyterLab's own cell toolbar raises errors when cells are replaced.
     work = tmp_path / "work"
