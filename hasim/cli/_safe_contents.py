@@ -8,7 +8,6 @@ from typing import Any
 
 from jupyter_core.paths import jupyter_runtime_dir
 from jupyter_server.services.contents.filecheckpoints import AsyncFileCheckpoints
-from jupyter_server.services.contents.fileio import path_to_intermediate
 
 OPTIONS = (
     f"--FileContentsManager.pre_save_hook={__name__}.remove_linked_copy",
@@ -20,7 +19,7 @@ OPTIONS = (
 def remove_linked_copy(path: str, contents_manager: Any, **_: object) -> None:
     """Remove a link in the place of the copy that Jupyter keeps while it saves a file."""
     file = Path(contents_manager.root_dir, path.strip("/")).resolve()
-    copy = Path(path_to_intermediate(str(file)))
+    copy = file.with_name(f".~{file.name}")  # Jupyter has no public function for this name, so a test checks it.
     if copy.is_symlink():
         copy.unlink()
 

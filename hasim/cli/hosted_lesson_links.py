@@ -67,12 +67,24 @@ def build_content_links(
     if path.suffix != ".ipynb" or path.is_absolute() or ".." in path.parts:
         raise LaunchLinkError(f"--lesson must be a path in the repository, such as week3.ipynb, not {notebook!r}")
     repository = repository.rstrip("/")
+    content_branch = content_branch and _validate_branch(content_branch)
+    pull = _build_pull_path(repository, str(path), content_branch)
+    hub_url = f"{_validate_url(hub)}/hub/user-redirect/{pull}" if hub else ""
+    # BinderHub's loading page decodes its query once more than a server does.
+    binder_pull = _build_pull_path(repository, _escape_delimiters(str(path)), _escape_delimiters(content_branch))
+    return LaunchLinks(_build_binder_url(owner, name, branch, binder_pull), hub_url, "")
+
+
+def _build_pull_path(repository: str, notebook: str, branch: str) -> str:
     # nbgitpuller's default is the name alone, which can be that of a folder in the image, such as "notebooks".
     folder = "-".join(repository.removesuffix(".git").split("/")[-2:])
-    query = {"repo": repository, "targetPath": folder, "urlpath": quote(f"lab/tree/{folder}/{path}")}
-    pull = f"git-pull?{urlencode(query | ({'branch': _validate_branch(content_branch)} if content_branch else {}))}"
-    hub_url = f"{_validate_url(hub)}/hub/user-redirect/{pull}" if hub else ""
-    return LaunchLinks(_build_binder_url(owner, name, branch, pull), hub_url, "")
+    query = {"repo": repository, "targetPath": folder, "urlpath": quote(f"lab/tree/{folder}/{notebook}")}
+    return f"git-pull?{urlencode(query | ({'branch': branch} if branch else {}))}"
+
+
+def _escape_delimiters(text: str) -> str:
+    """Encode only the characters that would change the meaning of a URL if they were decoded too early."""
+    return re.sub(r"[#%?&+]", lambda match: quote(match[0]), text)
 
 
 def _build_binder_url(owner: str, name: str, branch: str, path: str) -> str:

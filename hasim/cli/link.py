@@ -32,10 +32,10 @@ from hasim.course.lessons.shared_session import build_session_url
 from hasim.host_files import read_text
 from hasim.i18n import translate
 from hasim.replay.files.share_link import LinkError, encode_link
-from hasim.simulator.tools.equivalents.verbs import CRM
+from hasim.simulator.tools.equivalents.verbs import CRM, PCS
 
 EXAMPLES = (
-    "hasim link --lesson 5",
+    "hasim link --lesson 5 --tools pcs",
     "hasim link --session session.jsonl",
     "hasim link --lang ja --hub https://hub.example.org",
     "hasim link --content-repo https://github.com/you/lessons --lesson week3.ipynb",
@@ -57,6 +57,7 @@ def add_arguments(parser: CommandParser) -> None:
     parser.add_argument("--content-branch", default="", metavar="BRANCH", help="branch of --content-repo to open")
     parser.add_argument("--hub", default="", metavar="URL", help="URL of a JupyterHub (lessons need nbgitpuller)")
     parser.add_argument("--site", default="", metavar="URL", help="URL of the JupyterLite site (default: GitHub Pages)")
+    parser.add_argument("--tools", choices=(CRM, PCS), default=CRM, help="cluster shell (default: %(default)s)")
     parser.add_language_option(None, "the system language")
 
 
@@ -65,13 +66,15 @@ def run(args: Namespace) -> ExitStatus:
     lang = args.lang or detect_system_language()
     if args.session and (args.lesson or args.content_repo):
         raise CommandError("--session cannot be combined with --lesson or --content-repo", ExitStatus.USAGE)
+    if args.content_repo and args.tools != CRM:
+        raise CommandError("with --content-repo, name the edition's notebook instead of --tools", ExitStatus.USAGE)
     if args.lesson.endswith((".md", ".ipynb")) and not (args.content_repo or find_lesson(args.lesson, lang)):
         raise CommandError(f"{args.lesson}: for your own lesson, add --content-repo URL", ExitStatus.USAGE)
     owner, name = args.owner or _find_repository()[0], args.name or _find_repository()[1]
     try:
         if args.session:
             services = list_service_urls(owner, name, args.branch, hub=args.hub, site=args.site)
-            links = _build_session_links(args.session, services, lang)
+            links = _build_session_links(args.session, services, Edition(lang, args.tools))
         elif args.content_repo:
             links = build_content_links(
                 owner,
@@ -83,7 +86,7 @@ def run(args: Namespace) -> ExitStatus:
                 hub=args.hub,
             )._asdict()
         else:
-            notebook = f"{resolve_lesson_language(lang)}/{resolve_lesson(args.lesson, lang)}.ipynb"
+            notebook = f"{Edition(resolve_lesson_language(lang), args.tools)}/{resolve_lesson(args.lesson, lang)}.ipynb"
             links = build_launch_links(owner, name, args.branch, notebook, hub=args.hub, site=args.site)._asdict()
     except LaunchLinkError as error:
         raise CommandError(str(error), ExitStatus.USAGE) from error
@@ -95,13 +98,14 @@ def run(args: Namespace) -> ExitStatus:
     return ExitStatus.OK
 
 
-def _build_session_links(source: str, services: dict[str, str], lang: str) -> dict[str, str]:
+def _build_session_links(source: str, services: dict[str, str], edition: Edition) -> dict[str, str]:
     """Return the URL for each service that can carry the session, and report the others."""
+    lang = edition.lang
     text = load_session(source).dumps()
     links = {}
     for service, base_url in services.items():
         try:
-            links[service] = build_session_url(service, base_url, encode_link(text), Edition(lang, CRM))
+            links[service] = build_session_url(service, base_url, encode_link(text), edition)
         except LinkError:
             print_error(f"{translate(f'link.{service}', lang)}: {translate('save.link.too_large', lang)}")
     if not links:

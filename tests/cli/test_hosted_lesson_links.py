@@ -14,6 +14,7 @@ from hasim.cli import main
 from hasim.cli.hosted_lesson_links import (
     PLACEHOLDER,
     LaunchLinkError,
+    build_content_links,
     build_launch_links,
     build_pages_url,
     find_repository,
@@ -86,6 +87,23 @@ def test_own_lesson_is_pulled_into_the_binder_image(capsys: pytest.CaptureFixtur
         "urlpath": ["lab/tree/you-notebooks/a%20b/week3.ipynb"],
         "branch": ["2027/spring"],
     }
+
+
+@pytest.mark.parametrize("name", ["c#.ipynb", "100%.ipynb", "%41 a&b+c?.ipynb", "第 3 週.ipynb"])
+def test_binder_link_survives_the_decoding_of_the_loading_page(name: str) -> None:
+    link = build_content_links("o", "n", "main", "https://example.org/a/b", name, content_branch="week#3").binder
+    # The page applies JavaScript's decodeURI, which leaves the reserved characters encoded.
+    query = unquote(re.sub("%(2[346BCF]|3[ABDF]|40)", r"%25\1", urlsplit(link).query))
+    pull = parse_qs(urlsplit(parse_qs(query)["urlpath"][0]).query)
+    assert (pull["repo"], pull["branch"]) == (["https://example.org/a/b"], ["week#3"])
+    assert unquote(urlsplit(pull["urlpath"][0]).path) == f"lab/tree/a-b/{name}"
+
+
+def test_links_open_the_chosen_edition(capsys: pytest.CaptureFixture[str]) -> None:
+    options = ["link", "--owner", "o", "--name", "n", "--lang", "ja", "--tools", "pcs"]
+    assert [main([*options, "--lesson", "5"]), main([*options, "--session", Session("bare").to_link()])] == [0, 0]
+    lines = capsys.readouterr().out.splitlines()
+    assert ["ja-pcs" in line for line in lines] == [True] * 5
 
 
 def test_lite_link_uses_github_pages_or_custom_site() -> None:
