@@ -93,7 +93,8 @@ def check_lesson_20(lab_page: LabPage) -> None:
     wait_for_tabs(page, 2, "pair")
     lab_page.save_screenshot("reopened-tuning")
     assert browser.evaluate_in_kernel(page, "board.view.title") == "pair"
-    assert "155 時間" in lab_page.run_cell("chain").locator("img").last.get_attribute("alt")
+    lab_page.run_cell("chain").locator(".jp-RenderedImage img").wait_for()
+    lab_page.read_saved("155 時間")
     lab_page.run_cell("crashes")
     wait_for_tabs(page, 3, "crashes")
 
