@@ -53,7 +53,7 @@ _MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.1, 1.
 _STRIP_EM, _MAX_EXTRA_STRIP_EM, _MAX_GAP_EM = 1.45, 0.5, 0.5
 _MAX_STRETCH_EM, _MAX_PLAIN_STRETCH_EM = EQUAL_STRETCH_EM + 1, EQUAL_STRETCH_EM - 1.2
 """The limits of the stretch with fail counts, and without them."""
-_WIDE_STRETCH_EM, _MEDIUM_STRETCH_EM, _CROWDED_STRETCH_EM = 7, 4.9, 3.2
+_WIDE_STRETCH_EM, _MEDIUM_STRETCH_EM, _CROWDED_STRETCH_EM = 7, 5.5, 3.2
 """The stretch of a figure whose height is free: with few lanes, with more, and with many that have failures."""
 _FEW_LANES, _MANY_FAILED_LANES = 3, 8
 _FULL_OUTAGE_COLUMNS, _FULL_OUTAGE_SECONDS = 0.48, 5
@@ -415,7 +415,9 @@ class BlockChart(LaneChart):
 
     @property
     def hides_events(self) -> bool:
-        """Whether a lane that something happened to does not fit."""
+        """Whether a lane that something happened to, or a service that has only its strip, does not fit."""
+        if any(not block.lanes and block not in self.blocks for block in self.all_blocks):
+            return True
         shown = {(lane.resource, lane.node) for block in self.blocks for lane in block.lanes}
         return not shown.issuperset(find_needed_lanes(self.all_blocks, self._concerned_lanes))
 
@@ -453,7 +455,6 @@ class BlockChart(LaneChart):
 
     def place_rows(self, top: float) -> None:
         """Set the `rows` from `top` downward, and their `bottom`."""
-        gap = 0.0
         self.rows = []
         for block in self.blocks:
             height = self._measure_strip(block, self.stretch)
@@ -461,14 +462,14 @@ class BlockChart(LaneChart):
             margin = clamp((height - ONE_LINE_EM) / 3, 0.1, 0.3)
             strip = top + margin, top + height - margin
             top += height
+            self.bottom = top
             lanes = []
             for lane in block.lanes:
                 height = self.heights.measure_lane(lane, self.stretch)
-                gap = min(height / 9, _MAX_GAP_EM)
-                lanes.append(LaneRow(top, top + height - gap))
+                self.bottom = top + height - min(height / 9, _MAX_GAP_EM)
+                lanes.append(LaneRow(top, self.bottom))
                 top += height
             self.rows.append(_BlockRows(*strip, tuple(lanes)))
-        self.bottom = top - gap
         self._marked = [self._find_lanes(step, self.blocks) for step in self.steps]
 
     # The marks
@@ -539,7 +540,7 @@ class BlockChart(LaneChart):
         scene.marks += self.list_margin_label(y, total, self.palette.error, "total")
 
     def _list_symbols(self, lane: Lane, row: LaneRow) -> Iterator[tuple[int, str]]:
-        """Yield the column and the symbol of each step that concerned a lane, unless its label names the node."""
+        """Yield the column and the symbol of each step that concerned a lane, unless that is plain without it."""
         # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
         if not self.has_columns or self.scale.unit < (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM):
             return
@@ -548,7 +549,11 @@ class BlockChart(LaneChart):
             if step.is_quiet or lane not in symbols:
                 continue
             has_all_words = "".join(lines).replace(" ", "") == str(self.labels[number - 1]).replace(" ", "")
-            if not has_all_words or step.nodes != (lane.node,):
+            is_named = has_all_words and step.nodes == (lane.node,)
+            is_counted = not step.commands and any(
+                bisect_right(self.boundaries, time) == number for time in lane.fail_count.times
+            )
+            if not (is_named or is_counted):
                 yield number, symbols[lane]
 
     @cached_property

@@ -26,6 +26,9 @@ _MIN_TALL_LANE_EM, _HEADROOM_EM = 4.1, 1.1
 """A tall lane has room above its threshold, for the word and for the highest number."""
 _COUNT_LINE_EM, _LINE_GAP_EM, _NUMBER_GAP_EM = 0.19, 0.12, 0.25
 _DIGIT_HEIGHT_EM, _WORD_HEIGHT_EM = 0.68, 0.9
+_PHRASE_GAP_EM: Final = 0.7
+"""A word that is nearer to a number would be read with it, as in "0 running"."""
+_CONFLICT_ROLES: Final = frozenset({"duplicate", "overpromoted"})
 _BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
@@ -140,7 +143,7 @@ class LaneChart(TimeChart):
             periods = [*lane.role.list_periods(), *lane.state.list_periods()]
             visible |= {value for start, end, value in periods if self.scale.overlaps(start, end)}
         if has_conflict:
-            visible -= {"duplicate", "overpromoted"}
+            visible -= _CONFLICT_ROLES
         entries = []
         for role in ("running", "promoted", "unpromoted", "workers", "duplicate", "overpromoted"):
             if role in visible:
@@ -219,6 +222,8 @@ class LaneChart(TimeChart):
         for period in reversed(lane.fail_count.list_periods()):
             if self.scale.overlaps(period.start, period.end) and (period.value or period.start > self.scale.left):
                 self._add_number(space, lane, period, row.locate(period.value, highest))
+        for number in (mark.rect for mark in space.marks if isinstance(mark, Label)):
+            space.reserve(number._replace(width=number.width + 2 * _PHRASE_GAP_EM, height=_DIGIT_HEIGHT_EM))
 
     def _trace_step(
         self, lane: Lane, row: LaneRow, start: float, end: float, highest: int
@@ -290,7 +295,9 @@ class LaneChart(TimeChart):
             if space.row.has_two_lines or not has_bar:  # In a thin lane, the word takes the place of a bar.
                 word = Label(0, 0, style.format_word(self.lang), color, gid="state")
                 row = space.row
-                self._add_word(space, start, end, word, [row.label_y, (row.top + row.floor) / 2, row.top + 0.55])
+                ys = [row.label_y, (row.top + row.floor) / 2, row.top + 0.55]
+                has_count = any(since < end and until > start for since, until, _ in lane.list_count_bars())
+                self._add_word(space, start, end, word, ys[::-1] if has_count else ys)
         for start, end, is_banned in lane.is_banned.list_periods():
             if is_banned and space.row.has_two_lines:
                 word = Label(0, 0, _BAN_STYLE.format_word(self.lang), self.palette.error, gid="banned")
@@ -321,7 +328,7 @@ class LaneChart(TimeChart):
             x = self.scale.locate(time)
             space.reserve_line((x, row.top), (x, row.bottom), 0)
         for start, end, role in lane.role.list_periods():
-            if role:
+            if role and role not in _CONFLICT_ROLES:  # A split brain has one name, which is that of its strip.
                 style = RESOURCE_STATES[role]
                 color = self.palette.accent if role == "promoted" else style.get_color(self.palette)
                 name(start, end, style.message, color, row.label_y)

@@ -119,7 +119,7 @@ class _MarkWriter:
         if isinstance(mark, Label):
             return self._format_label(mark)
         if isinstance(mark, Rule):
-            dashes = RULE_DASHES if mark.is_dashed else ()
+            dashes: Sequence[float] = RULE_DASHES if mark.is_dashed else ()
             return self._format_lines([(mark.start, mark.end)], mark.color, mark.width, dashes=dashes)
         if isinstance(mark, Segments):
             return self._format_lines(mark.ends, mark.color, mark.width, cap="square")

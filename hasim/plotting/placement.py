@@ -25,6 +25,7 @@ from hasim.plotting._placement_layout import (
     MAX_WIDTH,
     GraphLayout,
     PlacementGraph,
+    list_kinds,
 )
 from hasim.plotting._placement_marks import Drawing
 from hasim.views.alt_text import describe_placement
@@ -36,7 +37,7 @@ from hasim.views.session_protocol import get_language
 
 # These lengths are multiples of the font size.
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT, _MIN_WIDTH = 0.5, 2.4, 160, 16.5
-_FEW_BOXES = 3
+_FEW_BOXES, _ARCS_WIDTH = 3, 4
 
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
@@ -57,7 +58,17 @@ def measure_least_width(view: ClusterView) -> float:
     resource_width = max([3.3, *(measure_text(resource.id, 1) for resource in view.resources)])
     # Many resources have many edges and labels between them, and many nodes have their notes in long lines.
     crowding = clamp(len(view.resources) - _FEW_BOXES, 0, 4) * 1.4 + (2.5 if len(view.nodes) > _FEW_BOXES else 0)
+    if len(view.nodes) == 2 and _has_arcs(view):
+        crowding += _ARCS_WIDTH
     return max(2 * node_width + resource_width + 6.7 + crowding, (node_width + 0.4) / MAX_NODE_SHARE, _MIN_WIDTH)
+
+
+def _has_arcs(view: ClusterView) -> bool:
+    """Return whether an arrow joins two resources that are not in one group. It shares the room of a node's edges."""
+    graph = build_placement_graph(view, constraints=True)
+    groups = nx.get_node_attributes(graph, "group")
+    arrows = (pair for pair, data in graph.edges.items() if list_kinds(data, to_node=False))
+    return any(not groups[source] or groups[source] != groups[target] for source, target in arrows)
 
 
 def suggest_size(source: ViewSource) -> tuple[float, float]:

@@ -324,7 +324,8 @@ def _find_followers(
 ) -> set[str]:
     """Return the services whose lanes would add nothing to those of the `failed` ones.
 
-    Nothing was done to such a service, and it stayed on its node or took the same route as one that failed.
+    Nothing was done to such a service, and it stayed on its node or took the same route as one that failed, or as
+    its promoted instance. The lanes of a promotable clone also show its roles.
     """
     if failed.isdisjoint(timeline.services):
         return set()
@@ -332,13 +333,13 @@ def _find_followers(
     def is_in_period(row: PlacementInterval | BanInterval) -> bool:
         return timeline.resolve_end(row.end) >= since and row.start <= until
 
-    def trace_route(service: str) -> list[tuple[str, str]]:
+    def trace_route(service: str, role: str = "") -> list[str]:
         members = timeline.list_members(service)
         rows = (row for row in timeline.placement if row.resource in members and is_in_period(row))
-        return [stop for stop, _ in groupby((row.node, row.role) for row in rows)]
+        return [node for node, _ in groupby(row.node for row in rows if role in ("", row.role))]
 
-    routes = [trace_route(service) for service in failed]
-    named = {row.resource for row in timeline.bans if is_in_period(row)}
+    routes = [trace_route(service, role) for service in failed for role in ("", "Promoted")]
+    named = {row.resource for row in timeline.bans if is_in_period(row)}.union(timeline.configuration.promotable)
     for step in _select_steps(timeline, since, until):
         named.update(step.targets if _acts_on_resource(step) else ())
     untouched = (

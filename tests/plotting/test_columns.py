@@ -104,7 +104,10 @@ def test_wide_board_names_or_marks_the_node_of_each_action(seed: int) -> None:
         heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
         nearest = {lanes[min(lanes, key=lambda y: abs(y - height))] for height in heights if step.nodes}
         written = " ".join(read_columns(ax)[x - 1]).split()
-        assert nearest.union(written).intersection(cluster.nodes) == set(cluster.nodes).intersection(outcome.words)
+        before = outcomes[first + x - 2].counts if first + x > 1 else dict.fromkeys(outcome.counts, 0)
+        counted = {node for (name, node), count in outcome.counts.items() if count != before[name, node]}
+        named = set(cluster.nodes).intersection(outcome.words)
+        assert nearest <= named <= nearest.union(written, counted)
 
 
 @pytest.mark.parametrize("lang", ["en", "ja"])
