@@ -79,7 +79,6 @@ def test_lessons_run_in_pyodide(folder: Path) -> None:
     found = {each["name"]: each for each in map(json.loads, done.stdout.splitlines())}
     assert names == sorted(found)
     missing = {f"No module named '{name}'" for name in (*LIBRARIES, "matplotlib_fontja", "numpy")}
-    missing.add("name 'result' is not defined")  # Lesson 20 plots the result of a cell that needs NumPy.
     unexpected = []
     for name, result in found.items():
         cells = json.loads((ROOT / "notebooks" / "ja" / name).read_text(encoding="utf-8"))["cells"]

@@ -104,14 +104,13 @@ def leave_lesson_14(lab_page: LabPage) -> None:
     form = lab_page.run_cell("yours")
     form.locator("textarea").fill("property stonith-enabled=false\nprimitive ledger ocf:pacemaker:Dummy")
     form.locator(".hasim-import-submit").click()
-    form.locator(".hasim-resource.running[data-key=ledger]").wait_for()
+    lab_page.wait_for_resource("ledger", "node1")
     lab_page.read_saved('"sessions"', "ledger")
 
 
 def check_lesson_14(lab_page: LabPage) -> None:
-    lab_page.page.wait_for_selector(LIVE_BOARD)
-    wait_for_rest(lab_page.page)
-    reach_cell(lab_page.page, "yours").locator(".hasim-resource.running[data-key=ledger]").scroll_into_view_if_needed()
+    wait_for_tabs(lab_page.page, 3, "own")
+    lab_page.wait_for_resource("ledger", "node1")
     lab_page.save_screenshot("reopened-import")
 
 
