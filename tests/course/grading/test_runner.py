@@ -50,7 +50,7 @@ def test_hostile_sessions_are_isolated(tmp_path: Path) -> None:
     )
     assert [grade.points for grade in learners["hanako"].grades] == [100]
     assert {name: learner.remarks for name, learner in learners.items()} == {
-        "endless": ("endless.jsonl: cannot be loaded: line 5: the session is too large to simulate beyond this line",),
+        "endless": ("endless.jsonl: cannot be loaded: line 11: the session is too large to simulate beyond this line",),
         "greedy": learners["greedy"].remarks,
         "hanako": (),
         "latin": ("latin.jsonl: cannot be read: not text in a known encoding; save it as UTF-8",),
