@@ -1,8 +1,10 @@
 """Scenarios: functions that build a session's initial world from `ScenarioOptions`."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
+from hasim.data import load_toml
 from hasim.replay.scenarios.bare_servers import build_bare
 from hasim.replay.scenarios.handlers import register_subsystems
 from hasim.replay.scenarios.header_validation import parse_header
@@ -18,4 +20,8 @@ def build_initial_world(header: Mapping[str, Any]) -> World:
     """Build the world that a header describes. Raises ValueError or CibError."""
     register_subsystems()
     options = parse_header(header, _BUILDERS)
-    return start_client(_BUILDERS[options.scenario](options))
+    world = _BUILDERS[options.scenario](options)
+    if header.get("revision") in load_toml("saved_attempts")["ignore_owners"]:
+        machines = {name: replace(machine, checks_owners=False) for name, machine in world.machines.items()}
+        world = replace(world, machines=machines)
+    return start_client(world)

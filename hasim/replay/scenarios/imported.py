@@ -8,7 +8,7 @@ stubs.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
@@ -20,6 +20,8 @@ from hasim.replay.scenarios.host_requirements import (
     HostRequirements,
     VirtualIp,
     find_addresses,
+    get_agent_name,
+    list_parameter_values,
     read_first_property,
 )
 from hasim.replay.scenarios.recorded_status import unpack_recorded_status
@@ -34,6 +36,7 @@ from hasim.simulator.linux.packages.catalog import get_catalog
 from hasim.simulator.linux.packages.spellings import add_stub_unit
 from hasim.simulator.linux.services.systemd import reload_unit_files
 from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
+from hasim.simulator.stack.fencing.agents import FENCE_AGENTS, BmcAgent
 from hasim.simulator.stack.support.unsupported import get_agent_path
 from hasim.simulator.stack.world import World
 
@@ -59,13 +62,23 @@ def build_imported(options: ScenarioOptions) -> World:
     ports = {name: port for name, (_, port) in requirements.connections.items()}
     stacks = {name: _set_remote_port(stack, ports.get(name, "")) for name, stack in world.stacks.items()}
     network = replace(world.network, hosts=world.network.hosts | requirements.hosts, power_switch_login=None)
-    provisioned = replace(
-        world, machines=machines, stacks=stacks, network=network, stub_agents=requirements.stub_agents
-    )
+    stub_agents = requirements.stub_agents - _find_wired_agents(requirements, options.network.named_bmcs)
+    provisioned = replace(world, machines=machines, stacks=stacks, network=network, stub_agents=stub_agents)
 
     if status is None:
         return apply_initial_config(provisioned, options, default="")
     return restore_status(provisioned, options.cib, status)
+
+
+def _find_wired_agents(requirements: HostRequirements, bmcs: Collection[str]) -> set[str]:
+    """Return the BMC agents whose devices all use one of `bmcs`. Unlike a stub, they reset the server behind it."""
+    is_wired: dict[str, bool] = {}
+    for primitive in requirements.primitives:
+        if isinstance(FENCE_AGENTS.get(primitive.get("type") or ""), BmcAgent):
+            addresses = list_parameter_values(primitive, "ip", "ipaddr")
+            agent = get_agent_name(primitive)
+            is_wired[agent] = is_wired.get(agent, True) and any(address in bmcs for address in addresses)
+    return {agent for agent in is_wired if is_wired[agent]}
 
 
 def _set_pacemaker_release(machine: Machine, cib: Cib) -> Machine:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network
 from itertools import chain
 from typing import Any, Final
@@ -34,6 +34,8 @@ class SiteNetwork:
     prefix: int = DEFAULT_PREFIX
     gateway: str = GATEWAY
     power_switch: str = POWER_SWITCH
+    named_bmcs: tuple[str, ...] = field(default=(), kw_only=True)
+    """The BMCs that the header lists, as it spells them."""
     hypervisor: str = HYPERVISOR
     hardware_names: tuple[tuple[str, str], ...] = ()
     """The host names of fencing hardware, with their addresses."""
@@ -178,6 +180,7 @@ def parse_site_network(
         power_switch=power_switch,
         hypervisor=power_switch if shared_device else assign("", HYPERVISOR),
         hardware_names=tuple(hardware_names),
+        named_bmcs=tuple(device for device in own_devices if device),
         second_interface=second_interface,
         second_addresses=tuple(second_link),
         domains=_parse_domains(header.get("domains"), len(names)),

@@ -6,7 +6,7 @@ Errors are built-in ``OSError`` subclasses with Linux's error numbers and messag
 from __future__ import annotations
 
 import errno
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from itertools import compress
@@ -108,6 +108,11 @@ class FileEntry:
     def is_executable(self) -> bool:
         """Whether any execute permission bit is set."""
         return self.mode & 0o111 != 0
+
+    def permits(self, bits: int, user: str, group: str) -> bool:
+        """Return whether a user other than root has all the permissions in `bits`, such as 0o5 to read and execute."""
+        shift = 6 if self.owner == user else 3 if self.group == group else 0
+        return self.mode >> shift & bits == bits
 
     @property
     def size(self) -> int:
@@ -347,3 +352,9 @@ class FileSystem:
     def chmod(self, path: str, mode: int) -> FileSystem:
         """Return a copy with the permission bits of an entry changed."""
         return self.put(path, replace(self.get_entry(path), mode=mode))
+
+    def chown(self, paths: Iterable[str], user: str) -> FileSystem:
+        """Return a copy in which entries belong to a user and to the group of the same name."""
+        real_paths = (self.resolve(path, follow=False) for path in paths)
+        changed = {path: replace(self.entries[path], owner=user, group=user) for path in real_paths}
+        return FileSystem({**self.entries, **changed})

@@ -198,6 +198,8 @@ class Machine:
     tmpfiles: tuple[str, ...] = ()
     agent_reports: Mapping[str, AgentReport] = field(default_factory=dict)
     """The latest report since boot from each resource whose agent is a script."""
+    checks_owners: bool = field(default=True, compare=False)
+    """Whether alert agents and PostgreSQL need permission to use their files. See ``data/saved_attempts.toml``."""
     broken: bool = False
     """Whether the machine has failed and cannot be powered on until it is repaired."""
     is_bmc_down: bool = False
@@ -264,6 +266,11 @@ class Machine:
     def find_file(self, path: str) -> FileEntry | None:
         """Return the entry at a path, or None."""
         return self.files.find(path)
+
+    def lets_hacluster_run(self, path: str) -> bool:
+        """Return whether the user hacluster may execute a script, which its interpreter must also be able to read."""
+        entry = self.find_file(path)
+        return not self.checks_owners or entry is None or entry.permits(0o5, "hacluster", "haclient")
 
     def find_process(self, pid: int) -> Process | None:
         """Return the process with that id, or None."""

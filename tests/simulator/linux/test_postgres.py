@@ -70,7 +70,7 @@ def replicating() -> Session:
     for node in "bc":
         session.run(
             node,
-            f"""dnf install -y postgresql-server; pg_basebackup -h a -D {DATA} -R
+            f"""dnf install -y postgresql-server; sudo -u postgres pg_basebackup -h a -D {DATA} -R
             echo "primary_conninfo = 'host=a application_name={node}'" >> {DATA}/postgresql.auto.conf
             systemctl start postgresql""",
         )
@@ -118,3 +118,22 @@ def test_psql_finds_server_by_address_and_port(settings: str, options: str, stat
     session.run("a", f"""echo "{settings}" >> /srv/db/postgresql.conf; pg_ctl -D /srv/db start""")
     assert session.run("a", f"psql {options} -c 'select pg_is_in_recovery()'").exit == status
     assert socket in query(session, "a", "ss -ltn")
+
+
+@pytest.mark.parametrize(
+    ("commands", "starts"),
+    [
+        ([f"pg_basebackup -h a -D {DATA}"], False),
+        ([f"rmdir {DATA}; pg_basebackup -h a -D {DATA}"], False),
+        ([f"sudo -u postgres pg_basebackup -h a -D {DATA}; chown root {DATA}"], False),
+        ([f"pg_basebackup -h a -D {DATA}; chown -R postgres: {DATA}"], True),
+        (["su - postgres", f"pg_basebackup -h a -D {DATA}", "exit"], True),
+        ([f"rmdir {DATA}; rsync -a a:{DATA}/ {DATA}/"], True),
+    ],
+)
+def test_server_cannot_use_a_database_that_belongs_to_root(commands: list[str], starts: bool) -> None:
+    session = Session("bare", os="el9", nodes=["a", "b"])
+    session.run("a", "dnf install -y postgresql-server; postgresql-setup --initdb; systemctl start postgresql")
+    for line in ("dnf install -y postgresql-server", *commands):
+        assert session.run("b", line).exit == 0
+    assert (session.run("b", "systemctl start postgresql; systemctl is-active postgresql").exit == 0) == starts

@@ -204,7 +204,8 @@ def test_postgres_standby_marker_depends_on_version(
     data = f"/var/lib/pgsql/{data}"
     steps = f"""all$ yum install -y {package}
         a$ {setup} initdb && systemctl start {unit}
-        b$ pg_basebackup -h 192.168.0.201 -D {data} -R && systemctl start {unit} && ls {data}/{marker}
+        b$ sudo -u postgres pg_basebackup -h 192.168.0.201 -D {data} -R
+        b$ systemctl start {unit} && ls {data}/{marker}
         a$ psql -At -c 'select application_name, client_addr from pg_stat_replication'
         = walreceiver|192.168.0.202
         b$ $(find /usr -name pg_ctl) promote -D {data} && psql -At -c 'select pg_is_in_recovery()' | grep -x f
@@ -226,7 +227,7 @@ def test_paf_fails_over_with_recovery_template() -> None:
     data = "/var/lib/pgsql/9.6/data"
     steps = f"""all$ yum install -y postgresql96-server resource-agents-paf
         a$ /usr/pgsql-9.6/bin/postgresql96-setup initdb && systemctl start postgresql-9.6
-        b$ pg_basebackup -h 192.168.0.201 -D {data}
+        b$ sudo -u postgres pg_basebackup -h 192.168.0.201 -D {data}
         a$ systemctl stop postgresql-9.6
         all$ echo "primary_conninfo = 'host=192.168.0.201 application_name=$(hostname)'" > {data}/recovery.conf.pcmk
         all$ echo standby_mode = on >> {data}/recovery.conf.pcmk

@@ -101,6 +101,10 @@ def test_agent_writes_only_where_hacluster_can(prepare: str, is_written: bool) -
             ["error: Unable to execute a: Permission denied$", "completed but exited with status 4$"],
             ["exited with status 4$"],
         ),
+        *(
+            (f"chmod {mode} /usr/local/bin/tell", ["Permission denied$", "status 4$"], ["exited with status 4$"])
+            for mode in (700, 744)
+        ),
         (
             "true",
             [r"notice: Alert \[\d+\] completed but exited with status [12]$"],
@@ -120,3 +124,10 @@ def test_failed_agent_is_only_logged(prepare: str, journal: list[str], log_file:
         # One alert is sent for the start, and one for the first monitor operation.
         assert len(lines) == 2 * len(patterns), lines
         assert all(map(re.search, patterns * 2, lines)), lines
+
+
+@pytest.mark.parametrize(("mode", "runs"), [(700, False), (711, False), (755, True)])
+def test_agent_can_be_tested_as_hacluster(mode: int, runs: bool) -> None:
+    session = Session("tutorial")
+    session.run("node1", f"echo 'echo hello' > /usr/local/bin/tell; chmod {mode} /usr/local/bin/tell")
+    assert (session.run("node1", "sudo -u hacluster /usr/local/bin/tell").stdout == "hello\n") == runs

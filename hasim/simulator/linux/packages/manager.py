@@ -50,6 +50,8 @@ class Package:
     enabled: tuple[str, ...] = ()
     users: tuple[str, ...] = ()
     started: tuple[str, ...] = ()
+    owners: Mapping[str, str] = field(default_factory=dict)
+    """The user to whom a directory and its contents belong, if that is not root."""
 
     @property
     def full_name(self) -> str:
@@ -206,6 +208,8 @@ def add_package(machine: Machine, package: Package, now: float = 0.0) -> Machine
     for unit in filter(None, [read_unit(files, name) for name in package.enabled]):
         for link in list_enablement_links(unit):
             files = _folder(files, link, now).link(link, unit.path, now=now)
+    for directory, user in package.owners.items():
+        files = files.chown(files.list_tree(files.resolve(directory)), user)
     for user in package.users:
         if f"\n{user.partition(':')[0]}:" not in files.read("/etc/passwd"):
             files = files.append("/etc/passwd", user + "\n", now=now)

@@ -39,6 +39,7 @@ def _build_server(name: str, version: str, bindir: str, data: str, unit: str) ->
         programs=tuple(f"{bindir}/{program}" for program in _PROGRAMS),
         files={f"{VENDOR}/{unit}.service": text},
         directories=(data,),
+        owners={data: "postgres"},
         users=(f"postgres:x:26:26:PostgreSQL Server:{'/'.join(data.split('/')[:4])}:/bin/bash",),
     )
 

@@ -89,6 +89,13 @@ def read_control(machine: Machine, data: str) -> tuple[str, tuple[int, ...]]:
     return state, tuple(int(number) for number in numbers.split(","))
 
 
+def belongs_to_root(machine: Machine, data: str, name: str = "") -> bool:
+    """Return whether a database's directory, or a file in it, belongs to root, so that the server cannot use it."""
+    entry = machine.find_file(f"{data}/{name}")
+    is_database = machine.files.is_file(f"{data}/{CONTROL}")
+    return machine.checks_owners and is_database and entry is not None and entry.owner == "root"
+
+
 def set_control(sim: MutableWorld, node: str, data: str, state: str, history: tuple[int, ...]) -> None:
     """Store the state and the history of a data directory."""
     if read_control(sim.machines[node], data) != (state, history):
@@ -234,7 +241,7 @@ def promote(sim: MutableWorld, node: str, data: str) -> None:
 
 @on(ProcessStarted)
 def _on_started(sim: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> None:
-    """Resume from the state of the data directory, or exit if it has no database or an obsolete recovery.conf."""
+    """Resume from the state of the data directory, or exit if the server cannot use it."""
     process = sim.machines[event.node].find_process(event.data.pid) if event.data.name in PROGRAMS else None
     data = get_data_directory(process) if process is not None else ""
     if not data or "pgdata" in (process.data if process is not None else {}):
@@ -244,7 +251,8 @@ def _on_started(sim: MutableWorld, event: ScheduledEvent[ProcessStarted]) -> Non
         finish(sim, event.node, event.data.pid, 2)
         return
     machine = sim.machines[event.node]
-    if machine.files.is_file(f"{data}/{RECOVERY_CONF}") and not uses_recovery_conf(machine, data):
+    is_obsolete = machine.files.is_file(f"{data}/{RECOVERY_CONF}") and not uses_recovery_conf(machine, data)
+    if is_obsolete or belongs_to_root(machine, data) or belongs_to_root(machine, data, CONTROL):
         finish(sim, event.node, event.data.pid, 1)
         return
     standby = _is_standby(machine, data)

@@ -109,7 +109,5 @@ class Redirector:
     def _is_writable_by_hacluster(self, path: str) -> bool:
         """Return whether an alert agent may write a file. New files belong to root, so their directory counts too."""
         entries = filter(None, map(self.host.tree.find, (path, get_parent(path))))
-        return path.startswith(_HACLUSTER_DIRECTORIES) or any(
-            entry.mode & (0o200 if entry.owner == "hacluster" else 0o020 if entry.group == "haclient" else 0o002)
-            for entry in entries
-        )
+        is_permitted = any(entry.permits(0o2, "hacluster", "haclient") for entry in entries)
+        return is_permitted or path.startswith(_HACLUSTER_DIRECTORIES)

@@ -14,7 +14,7 @@ from hasim.simulator.linux.network.reachability import can_reach_peer
 from hasim.simulator.linux.process import TERM, kill, spawn
 from hasim.simulator.linux.services import postgres
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
-from hasim.simulator.stack.agents.ocf import ERROR, NOT_RUNNING, OK, PROMOTED
+from hasim.simulator.stack.agents.ocf import ERROR, INSUFFICIENT_PRIVILEGES, NOT_RUNNING, OK, PROMOTED
 from hasim.simulator.stack.daemons import attributes
 
 CHECK_MS, START_MS, STOP_MS, PROMOTE_MS = 120, 1300, 1200, 1500
@@ -184,9 +184,14 @@ class Pgsql(ResourceAgent):
         """Start the server, as a standby if replication is enabled. Fails if a crashed primary left its lock file."""
         if self._get_role(call):
             return ActionResult(OK, after=CHECK_MS)
+        pgdata, user = self._get_pgdata(call.parameters), call.parameters.get("pgdba") or "postgres"
+        if postgres.belongs_to_root(call.machine, pgdata):
+            return ActionResult(INSUFFICIENT_PRIVILEGES, f"Directory {pgdata} is not writable by {user}", CHECK_MS)
         if self._replicates(call) and call.machine.find_file(self._get_lock_file(call)):
             reason = f"My data may be inconsistent. You have to remove {self._get_lock_file(call)} file to force start."
             return ActionResult(ERROR, reason, CHECK_MS)
+        if postgres.belongs_to_root(call.machine, pgdata, postgres.CONTROL):
+            return ActionResult(ERROR, "Can't start PostgreSQL.", START_MS)
         self._launch(call, "standby" if self._replicates(call) else "single")
         if self._replicates(call):
             self._update_status(call, "standby")

@@ -137,7 +137,7 @@ def run(sim: Simulation, event: ScheduledEvent[events.AlertDue]) -> None:
     if agent_file is None:
         log("alert_complete", f"Could not send alert: Not installed ({path}: No such file or directory)")
         return
-    if machine.files.is_file(path) and agent_file.is_executable:
+    if machine.files.is_file(path) and agent_file.is_executable and machine.lets_hacluster_run(path):
         result = run_command(sim, node, (path,), {**event.data.variables, "USER": "hacluster"})
         status, stderr = result.status, result.stderr
     else:

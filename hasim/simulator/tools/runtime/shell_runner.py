@@ -453,6 +453,10 @@ class MachineHost:
         real = self.tree.resolve(path)
         text = self.tree.read(real)
         name = real.rpartition("/")[2]
+        is_hacluster = environment.get("USER") == "hacluster"
+        if text and is_hacluster and not self.sim.machines[self.node].lets_hacluster_run(real):
+            streams.err(f"{state.name}: {arguments[0]}: Permission denied\n")
+            return NOT_EXECUTABLE
         if text:
             return self._run_script(text, arguments, streams, environment, state)
         if real == MODEL_RUNNER:

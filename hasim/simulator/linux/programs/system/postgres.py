@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import normalize_path
@@ -42,7 +43,14 @@ def _create(context: MachineContext, data: str) -> bool:
     for name, text in (("PG_VERSION", f"{_find_version(context, data)}\n"), *postgres.CONFIG_FILES.items()):
         context.sim.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
     postgres.set_control(context.sim, context.node, data, postgres.SHUT_DOWN, (1,))
+    _hand_to_postgres(context, data)
     return True
+
+
+def _hand_to_postgres(context: MachineContext, data: str) -> None:
+    files = context.machine.files
+    paths = files.list_tree(files.resolve(data))
+    context.sim.machines[context.node] = replace(context.machine, files=files.chown(paths, "postgres"))
 
 
 @command("postgresql-setup", *POSTGRES_SETUP_PROGRAMS.values())
@@ -106,6 +114,9 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
         extra_files |= {postgres.SIGNAL: "", "postgresql.auto.conf": conninfo}
     for name, text in extra_files.items():
         context.sim.machines[context.node] = context.machine.with_file(f"{data}/{name}", text, now=context.now)
+    # The copy belongs to whoever makes it. A shell that su has opened keeps USER, so it is known by its home.
+    if context.environment.get("USER", "root") != "root" or context.environment.get("HOME", "/root") != "/root":
+        _hand_to_postgres(context, data)
     return 0
 
 

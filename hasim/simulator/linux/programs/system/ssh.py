@@ -107,7 +107,10 @@ def _transfer(context: MachineContext, operands: list[str], recursive: bool, kee
         paths = _expand_pattern(tree, path) or [path]
         if is_rsync and recursive and tree.is_dir(path):
             machine = context.sim.machines[goal_node]
-            context.sim.machines[goal_node] = replace(machine, files=machine.files.mkdir(goal, parents=True))
+            files = machine.files.mkdir(goal, parents=True)
+            if keep and source.endswith("/"):  # The directory itself gets the owner and the mode of the source.
+                files = files.put(goal, tree.get_entry(path))
+            context.sim.machines[goal_node] = replace(machine, files=files)
             paths = [f"{path}/{name}" for name in tree.listdir(path)] if source.endswith("/") else paths
         for path in paths:
             status = _copy(context, (node, path, source), (goal_node, goal, target), recursive, keep) or status
