@@ -32,7 +32,7 @@ def list_solution(name: str) -> Inputs:
 
 def list_other_solutions(task: Task) -> dict[str, Inputs]:
     """Return the alternative solutions of a task by name, and the pcs solution if it differs."""
-    others = {name: task.parse_inputs(answer) for name, answer in task.table.get("alternatives", {}).items()}
+    others = {name: task.parse_inputs(answer) for name, answer in task.variant.get("alternatives", {}).items()}
     return others if task.list_solution("pcs") == task.list_solution() else others | {"pcs": task.list_solution("pcs")}
 
 

@@ -24,7 +24,7 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import list_inputs
 from hasim.course.solutions import is_wait
-from hasim.course.variants import Table
+from hasim.course.variants import Table, omit_keys
 from hasim.explain import categories
 from hasim.explain.advice.try_cleanups import retest_failure
 from hasim.explain.cause import Cause
@@ -225,6 +225,10 @@ class AttemptDiagnoser:
         is_part_of_task = any(finding.primitive in _index_resources(world) for world in worlds)
         if finding.situation == "stopped" and is_part_of_task and not is_running(self._solved.world, finding.primitive):
             return None
+        # If the learner has chosen the name, the solution can have the same failure under another one.
+        errors = _list_unnamed_errors(finding)
+        if errors and not is_part_of_task and errors in map(_list_unnamed_errors, self._solved_findings):
+            return None
         # A fault such as a short timeout shows only once its operation runs.
         shared = [error for error in select_statements(finding, AGENT_ERROR) if _has_error(self._solved.world, error)]
         return replace(finding, statements=tuple(item for item in finding.statements if item not in shared))
@@ -239,10 +243,14 @@ class AttemptDiagnoser:
         return None
 
     @cached_property
+    def _solved_findings(self) -> list[Explanation]:
+        return list(self._solved.diagnose()) if self._solved else []
+
+    @cached_property
     def _required_causes(self) -> list[Cause]:
         """The deliberate settings, such as standby, that remain after the sample solution."""
-        findings = self._solved.diagnose() if self._solved else []
-        return [cause for finding in findings for cause in finding.causes if cause.key in categories.REQUESTED]
+        causes = (cause for finding in self._solved_findings for cause in finding.causes)
+        return [cause for cause in causes if cause.key in categories.REQUESTED]
 
     def _list_clue_keys(self, session: Session) -> list[object]:
         findings = session.diagnose(lang=self._lang)
@@ -598,6 +606,10 @@ def _list_words(value: object) -> Iterator[str]:
 
 def _has_statement(finding: Explanation, *prefixes: str) -> bool:
     return any(statement.key.startswith(prefixes) for statement in finding.statements)
+
+
+def _list_unnamed_errors(finding: Explanation) -> list[tuple[str, Table]]:
+    return [(error.key, omit_keys(error.fields, "resource")) for error in select_statements(finding, AGENT_ERROR)]
 
 
 def _has_error(world: World, error: Statement) -> bool:

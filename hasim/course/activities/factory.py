@@ -60,7 +60,8 @@ def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Ta
     mistake_tables = variant.get("misconceptions", {})
     mistakes = tuple(Misconception(key, Text(item["hint"], tools), item) for key, item in mistake_tables.items())
     setup = _identify_setup(_build_setup(variant), table, seed)
-    return Task(name, title, text, setup, table, seed, variant, goals, mistakes)
+    cautions = tuple(Goal.from_table(caution, tools) for caution in list_items(variant.get("cautions", [])))
+    return Task(name, title, text, setup, table, seed, variant, goals, mistakes, cautions=cautions)
 
 
 def build_question(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Question:

@@ -16,12 +16,12 @@ from typing import Any, Final
 
 from hasim.course.variants import Table, omit_keys
 
-GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "is_opaque", "trial_names"}
+GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "prefer_hint", "is_opaque", "trial_names"}
 """The keys of a goal that affect only what the learner reads."""
 _UNGRADED_KEYS: Final = {
     *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live", "points"),
     *("solution", "alternatives", "wrong", "symptom", "evidence", "level", "topic", "kind", "lesson", "causes"),
-    "explanation",
+    *("explanation", "cautions", "forbids", "repairs"),
 }
 """The keys of an activity that affect neither its initial cluster nor whether an attempt is correct."""
 

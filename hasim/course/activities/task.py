@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 from hasim.core.cib import Unsupported
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.revisions import GOAL_TEXT_KEYS
+from hasim.course.activities.stray_copies import describe_stray_copy
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
 from hasim.course.goals.conditions import ConditionChecker, ConditionResult, FaultTrial
 from hasim.course.goals.log_answers import format_command
@@ -48,6 +49,8 @@ class Goal:
     """The conditions that show the cause that `hint` names."""
     trial_names: tuple[Text, ...] = ()
     """The name of each ``after`` trial in an acceptance test."""
+    prefer_hint: bool = False
+    """Whether `hint`, while it applies, is shown instead of a diagnosis of the learner's changes."""
     _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
     _cached: tuple[World, tuple[str, int], ConditionResult] | None = field(
         default=None, init=False, repr=False, compare=False
@@ -60,9 +63,8 @@ class Goal:
         text = Text(table.get("text", ""), tools)
         hint = Text(table.get("hint", ""), tools)
         names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
-        return cls(
-            text, condition, hint, table.get("is_opaque", False), hint_if=table.get("hint_if", {}), trial_names=names
-        )
+        is_opaque, prefer_hint = table.get("is_opaque", False), table.get("prefer_hint", False)
+        return cls(text, condition, hint, is_opaque, table.get("hint_if", {}), names, prefer_hint)
 
     def examine(self, session: Session, lang: str) -> ConditionResult:
         """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
@@ -97,11 +99,14 @@ class Goal:
         """Return whether a session meets the goal."""
         return self.examine(session, session.lang).met
 
+    def has_hint_for(self, session: Session) -> bool:
+        """Return whether the conditions of the hint hold."""
+        return not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
+
     def explain(self, session: Session, lang: str) -> str:
         """Return what was observed and what to do next, or ""."""
-        applies = not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
         observation = self.examine(session, lang).text
-        hint = self.hint.render(lang) if applies else ""
+        hint = self.hint.render(lang) if self.has_hint_for(session) else ""
         return join_sentences([observation, hint], lang)
 
 
@@ -193,6 +198,8 @@ class Task:
         Checked in order while the task is unsolved. The first match provides the hint.
     incident : object or None
         The history, the hints, and the evidence, if the task is an incident.
+    cautions : tuple
+        Further conditions. A solved task shows the text of each unmet one as a warning.
 
     Examples
     --------
@@ -212,6 +219,7 @@ class Task:
     goals: tuple[Goal, ...]
     misconceptions: tuple[Misconception, ...] = ()
     incident: Incident | None = None
+    cautions: tuple[Goal, ...] = ()
     _surveys: dict[str, Survey] = field(default_factory=dict, init=False, compare=False)
     _initial_marks: list[bool] = field(default_factory=list, init=False, compare=False)
 
@@ -316,13 +324,7 @@ class Task:
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
         if all(met for _, met in goals):
-            if not self.has_solution:
-                return ExerciseResult(True, goals, warnings=(translate("warning.no_solution", lang),))
-            # Harm fails graded work. In a step, it is only a warning.
-            if not self.is_step and (harm := next(self._find_harm(session), None)):
-                goals = (*goals, (translate("harm.goal", lang), False))
-                return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
-            return ExerciseResult(True, goals, warnings=self._list_warnings(session, lang, checkpoint))
+            return self._review(session, goals, lang, checkpoint)
         # A known misconception takes precedence over the hints of the unmet goals.
         unmet = self._select_goals(goals, met=False)
         findings = (goal.examine(session, lang) for goal in unmet)
@@ -330,7 +332,33 @@ class Task:
         for mistake in self.misconceptions:
             if mistake.is_present(session, self.goals, lang):
                 return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
-        return ExerciseResult(False, goals, hint=_explain_goals(unmet, session, lang), trial=trial)
+        # A copy that was started by hand distorts what the goals observe, so their own hints may not apply.
+        hint = describe_stray_copy(session, lang) or _explain_goals(unmet, session, lang)
+        return ExerciseResult(False, goals, hint=hint, trial=trial)
+
+    def _review(
+        self, session: Session, goals: tuple[tuple[str, bool], ...], lang: str, checkpoint: World | None
+    ) -> ExerciseResult:
+        """Return the result of an attempt that meets the task's own goals."""
+        if self.is_step and (stray := describe_stray_copy(session, lang, is_only_copy=True)):
+            return ExerciseResult(False, (*goals, (translate("stray.goal", lang), False)), hint=stray)
+        cautions = self.list_cautions(session, lang)
+        if not self.has_solution:
+            return ExerciseResult(True, goals, warnings=(*cautions, translate("warning.no_solution", lang)))
+        # Harm fails graded work. In a step, it is only a warning.
+        if not self.is_step and (harm := next(self._find_harm(session), None)):
+            goals = (*goals, (translate("harm.goal", lang), False))
+            return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
+        return ExerciseResult(True, goals, warnings=(*cautions, *self._list_warnings(session, lang, checkpoint)))
+
+    def list_cautions(self, session: Session, lang: str) -> list[str]:
+        """Return a warning in the language `lang` for each of the `cautions` that `session` does not meet."""
+        warnings = []
+        for caution in self.cautions:
+            finding = caution.examine(session, lang)
+            if not finding.met:
+                warnings.append(join_sentences([finding.text, caution.text.render(lang)], lang))
+        return warnings
 
     def compute_partial_percentage(self, session: Session, result: ExerciseResult) -> int:
         """Return the share of the points that an unsolved attempt earns.
@@ -394,6 +422,8 @@ class Task:
         # If the learner has only waited, there is no change to diagnose.
         if all(is_wait(step.input.to_json()) for step in session.history):
             return result
+        if unmet[0].prefer_hint and unmet[0].has_hint_for(session):
+            return result
         diagnoser = self._create_diagnoser(unmet[0], result, session, lang)
         # The author's hint for a misconception is better than a finding, but not better than a proven correction.
         trial = unmet[0].examine(session, lang).trial
@@ -451,7 +481,7 @@ class Task:
         surveys = self._surveys
         start = session.replay.initial_world
         # The surveys of the reference clusters are cached for as long as the initial world is the same.
-        if not surveys or surveys["start"].world is not start:
+        if not surveys or (surveys["start"].world is not start and surveys["start"].world != start):
             solved = apply_inputs(start, self.list_solution(nodes=session.nodes))
             surveys.update(start=Survey(start), solved=Survey(solved))
             # An incident starts out broken, so it is also compared with the cluster before the cause was planted.

@@ -18,7 +18,7 @@ from hasim.course.authoring.self_test import verify_activity
 from hasim.course.authoring.source import Block, SourceError
 from hasim.course.authoring.stamps import check_stamps, write_stamps
 from hasim.course.authoring.student_copy import remove_solutions
-from hasim.course.errors import ExerciseError, KeyPath
+from hasim.course.errors import ExerciseError, KeyPath, TableError
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.lessons.checkpoints import RecordedCell, format_cells, parse_cells
 from hasim.course.lessons.compiled import (
@@ -77,9 +77,16 @@ class Build:
         for name, table in self._compiled["activities"].items():
             if classify_table(table) != "step" and self._has_changed(("activities", name), ("lesson", "tools")):
                 report(f"{self.path}: verifying {name}")
-                with self._blocks[name].locate_errors():
-                    verify_activity(name, table, self._compiled["lesson"]["tools"])
+                block = self._blocks[name]
+                with block.locate_errors():
+                    verify_activity(name, table, self._compiled["lesson"]["tools"], warn=self._warn_at(block, report))
         return {}
+
+    def _warn_at(self, block: Block, report: Reporter) -> Callable[[TableError], None] | None:
+        """Return a function that reports an unchecked requirement, or None if it must fail a built-in lesson."""
+        if self._target.parent == COMPILED_FOLDER:
+            return None
+        return lambda gap: report(f"{self.path}:{block.find_line(gap.path)}: warning: {gap.reason}")
 
     def _has_changed(self, *keys: tuple[str, str]) -> bool:
         """Return whether any (section, key) entry of the compiled file differs from the last verified build."""
@@ -190,7 +197,8 @@ class LessonBuild(Build):
                 with block.locate_errors():
                     # `session` is still the cluster before this cell, which runs only when `next` is called.
                     if source.is_step(block):
-                        verify_activity(source.get_activity_id(block), source.get_table(block), [tools], session)
+                        name, table = source.get_activity_id(block), source.get_table(block)
+                        verify_activity(name, table, [tools], session, warn=self._warn_at(block, report))
                     result, session = next(results)
                 recorded.append(result)
                 is_builtin = self.lesson.folder is None

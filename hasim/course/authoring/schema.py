@@ -126,9 +126,9 @@ _BY_PARAMETER: Final[dict[str, Schema]] = {
     **dict.fromkeys(("resource", "id", "same_node_as", "apart_from", "primary", "first", "then"), _RESOURCE),
     **dict.fromkeys(("resources", "members", "kill"), _describe_list(_RESOURCE) | {"minItems": 1}),
     **dict.fromkeys(("promoted", "before"), _PRIMITIVE),
-    **dict.fromkeys(("pattern", "output"), _PATTERN),
+    **dict.fromkeys(("pattern", "command", "output"), _PATTERN),
     "match": _allow_list(_PATTERN),
-    "node": _NODE,
+    **dict.fromkeys(("node", "off"), _NODE),
     "state": _allow_list(
         _describe_choice("state", ("online", "offline", "standby", "maintenance", "unclean", "pending"))
     ),
@@ -323,7 +323,7 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     """Return the schema of each form that an activity can have, after its placeholders have been filled in."""
     # The schemas and the groups of keys from which the forms are composed.
     goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
-    goal_texts["is_opaque"] = BOOLEAN
+    goal_texts |= {"is_opaque": BOOLEAN, "prefer_hint": BOOLEAN}
     goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     goal_count = len(list_items(activity.get("goals")))
     goal_number = _describe_choice("goal number", range(1, goal_count + 1))
@@ -333,6 +333,9 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     )
     answers = _describe_mapping(SOLUTION)
     task = {"text": TEXT, "solution": SOLUTION, "alternatives": answers, "wrong": answers}
+    task["repairs"] = _describe_mapping(SOLUTION)
+    task["forbids"] = _describe_mapping(STRING)
+    cautions = _allow_list(_describe_conditions({"text": TEXT, "is_opaque": BOOLEAN}, "text"))
     points: Schema = _INTEGER | {"minimum": 0}
     graded: dict[str, Schema] = {"title": TEXT, "text": TEXT, "points": points, "values": _describe_values()}
     own_cluster = {"setup": SETUP, "node": _NODE, "exam": BOOLEAN}
@@ -342,9 +345,11 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     # The keys that are specific to each form.
     step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
     optional_condition = _if_else({"maxProperties": 0}, {}, _CONDITION)
+    step["cautions"] = cautions
     step["skip_hint_if"] = _describe_list(_if_table(optional_condition, goal_number))
     exercise = {
         "goals": goals,
+        "cautions": cautions,
         "live": BOOLEAN,
         "removes": removes,
         "misconceptions": _describe_mapping(mistake),

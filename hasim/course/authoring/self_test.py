@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from typing import Final
 
 from hasim.core.cib import CibError
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.task import Task
+from hasim.course.authoring.requirements import find_unchecked_values, find_untested_prohibitions, list_wrong_answers
 from hasim.course.authoring.schema import validate_names
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.goals.conditions import ConditionChecker
@@ -19,7 +21,8 @@ from hasim.course.lessons.setup_errors import apply_inputs, create_session, find
 from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
 from hasim.course.solutions import Solution
-from hasim.course.variants import TOOLS, Table
+from hasim.course.variants import TOOLS, Table, select_variant
+from hasim.i18n import translate
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
@@ -29,6 +32,9 @@ from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.support.settings import SETTINGS
 from hasim.simulator.stack.world import World
 
+START_OVER: Final = "start over"
+"""The repair of a wrong answer that cannot be corrected, so that its hint must offer Start over or Undo."""
+
 
 def verify_activity(
     name: str,
@@ -37,11 +43,13 @@ def verify_activity(
     start: Session | None = None,
     thorough: bool = True,
     seeds: Sequence[int] = (1, 0),
+    warn: Callable[[TableError], None] | None = None,
 ) -> None:
     """Raise TableError if a compiled activity does not work.
 
     A step needs `start`, the lesson's session before it, which is not modified. `thorough` also tests the alternative
-    solutions, the wrong ones, and the examples of misconceptions, with the first seed.
+    solutions, the wrong ones, and the examples of misconceptions, with the first seed. It then looks for requirements
+    of the text that are not checked, which are passed to `warn` instead of being raised, if that is given.
     """
     has_variants = "values" in table or "one_of" in table
     if not has_variants:
@@ -50,7 +58,10 @@ def verify_activity(
         with _locate_errors(("setup",)):
             activity = build_activity(name, table, seed)
         try:
-            _verify_variant(activity, tools, start, thorough=thorough and seed == seeds[0])
+            for gap in _verify_variant(activity, tools, start, thorough=thorough and seed == seeds[0]):
+                if warn is None:
+                    raise gap
+                warn(gap)
         except TableError as error:
             note = _describe_placeholders(activity, error.quote)
             if not note:
@@ -75,19 +86,24 @@ def _describe_placeholders(activity: Activity, faulty_line: str) -> str:
     return f"In variant {activity.seed}, {names}."
 
 
-def _verify_variant(activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool) -> None:
-    """Raise TableError if one variant of a question or a task does not work."""
+def _verify_variant(
+    activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool
+) -> list[TableError]:
+    """Raise TableError if one variant of a question or a task does not work. Return its unchecked requirements."""
     if isinstance(activity, Question):
         _verify_question(activity, _create_session(activity))
-        return
+        return []
     if start is not None and activity.is_step:
         session = hide_history(start, len(start.history))
     else:
         session = _create_session(activity)
     with _locate_errors(("goals",)):
         _verify_task(activity, session, tools)
-        if thorough:
-            _verify_other_answers(activity, session, tools[0])
+        if not thorough:
+            return []
+        _verify_other_answers(activity, session, tools[0])
+        _verify_repairs(activity, session, tools[0])
+        return [*find_untested_prohibitions(activity), *find_unchecked_values(activity, session, tools[0])]
 
 
 @contextmanager
@@ -245,6 +261,8 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
     """Raise TableError, with what was observed, unless the answer at `path` has solved the task in a session."""
     result = task.evaluate(session)
     if result.done:
+        for caution in task.list_cautions(session, "en"):
+            raise TableError(path, f"this solution gets a caution: {caution}")
         return
     validate_names(task.variant, _list_options())  # No solution meets a goal with a misspelled option.
     # The author also gets the observations that an opaque goal hides from learners.
@@ -288,9 +306,10 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
         path = ("alternatives", name)
         _require_pass(task, path, _apply_answer(task, start, path, answer, tools))
     for name, answer in task.variant.get("wrong", {}).items():
-        result = task.evaluate(_apply_answer(task, start, ("wrong", name), answer, tools))
-        # In a step, a warning is enough to reject a wrong answer.
-        if result.done and not (task.is_step and result.warnings):
+        answered = _apply_answer(task, start, ("wrong", name), answer, tools)
+        result = task.evaluate(answered)
+        # A caution is enough to reject a wrong answer. In a step, so is any other warning.
+        if result.done and not (result.warnings if task.is_step else task.list_cautions(answered, "en")):
             raise TableError(("wrong", name), "this answer meets every goal")
     for mistake in task.misconceptions:
         if "example" in mistake.table:
@@ -300,3 +319,28 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
             if found != mistake.name:
                 reason = f"this example is detected as {found!r}" if found else "this example is not detected"
                 raise TableError(path, reason)
+
+
+def _verify_repairs(task: Task, start: Session, tools: str) -> None:
+    """Raise TableError unless each repair works after its wrong answer, and then solves the task or gets a new hint."""
+    answers = list_wrong_answers(task)
+    for name, repair in task.variant.get("repairs", {}).items():
+        path = ("repairs", name)
+        if name not in answers:
+            raise TableError(path, describe_unknown("wrong answer", name, answers))
+        wrong = _apply_answer(task, start, path, answers[name], tools)
+        advice = _read_advice(task, wrong)
+        if select_variant(repair, tools=tools) == START_OVER:
+            if not any(translate(key, "en").lower() in advice.lower() for key in ("exercise.restart", "board.undo")):
+                raise TableError(path, f"the hint offers neither Start over nor Undo: {advice}")
+            continue
+        repaired = _apply_answer(task, wrong, path, repair, tools)
+        _require_success(path, repaired.history[len(wrong.history) :])
+        if _read_advice(task, repaired) == advice:
+            raise TableError(path, f"after this repair, the hint is still the same: {advice}")
+
+
+def _read_advice(task: Task, session: Session) -> str:
+    """Return what the card says about an attempt without a click on Hint. It is "" for a pass without a warning."""
+    result = task.add_hints(task.evaluate(session), session, "en")
+    return " ".join([result.hint, *result.warnings]).strip()

@@ -90,6 +90,8 @@ def _keep_edition(block: Block, edition: Edition) -> Block:
     elif block.kind not in CODE_KINDS:
         body = _keep_variant(body, edition.tools, set(TOOLS))
         body = _keep_variant(body, edition.lang, set(LANGUAGES))
+        if edition.lang != "en":  # These keys quote the English text.
+            body = "\n".join(each.text for each in split_statements(body) if each.path[:1] != ("forbids",))
     options = omit_keys(block.options, "stamp")
     return replace(block, body=body, options=options, tags=Tags())
 

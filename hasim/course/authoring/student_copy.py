@@ -8,7 +8,7 @@ from hasim.course.activities.factory import classify_table
 from hasim.course.lessons.compiled import STUDENT_COPY_KEY
 from hasim.course.variants import Table, omit_keys
 
-_SOLUTION_KEYS: Final = ("solution", "alternatives", "wrong", "evidence", "symptom", "causes")
+_SOLUTION_KEYS: Final = ("solution", "alternatives", "wrong", "repairs", "forbids", "evidence", "symptom", "causes")
 
 
 def remove_solutions(compiled: Table) -> dict[str, Any]:

@@ -27,6 +27,8 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.exercise import Inputs, NoClusterError
 from hasim.course.goals import log_answers, queries
+from hasim.course.goals.changes import list_changed_ids
+from hasim.course.goals.commands import iter_commands
 from hasim.course.goals.constraints import (
     iter_ordered_pairs,
     list_leaf_ids,
@@ -37,7 +39,7 @@ from hasim.course.goals.constraints import (
 from hasim.course.goals.named_conditions import CHECKS
 from hasim.course.goals.queries import run_trial
 from hasim.course.goals.values import format_value, matches_value
-from hasim.course.solutions import parse_solution
+from hasim.course.solutions import list_items, parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay
@@ -49,6 +51,7 @@ from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 from hasim.simulator.stack.status import http_client
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
 
 Nodes = str | list[str]
@@ -251,6 +254,13 @@ class ConditionChecker:
                 key = "apart"
                 fields["nodes"] = format_list(sorted(nodes - other_nodes), self._lang)
             yield self._report(met, key, other=other, **fields)
+
+    def check_started(self, resource: str, on: Nodes = "") -> Iterator[ConditionResult]:
+        """Check that the cluster reports each primitive of a resource as active, which a start by hand does not do."""
+        for name in self._list_primitives(resource):
+            roles = queries.get_view(self._session).resources.get(name, {})
+            met = bool(roles) and (not on or roles.keys() >= set(self._list_nodes(on)))
+            yield self._report(met, "started" if met else "not_started", resource=name)
 
     def check_resource(
         self,
@@ -510,6 +520,15 @@ class ConditionChecker:
         actual = unpack_nvpairs(self._cluster.cib.op_defaults, "meta_attributes", self._cluster.rules)
         yield from self._compare_values(actual, values, "op_defaults")
 
+    def check_unchanged(self, names: str | list[str], /) -> Iterator[ConditionResult]:
+        """Check that parts of the configuration are as they were at the start. Each name is an ID, or "all"."""
+        initial = get_current_cib(self._session.replay.initial_world)
+        if initial is None:
+            raise NoClusterError
+        changes = list_changed_ids(initial, queries.get_cib(self._session))
+        changed = [name for name in changes if names == "all" or name in list_items(names)]
+        yield self._report(not changed, "changed" if changed else "unchanged", names=format_list(changed, self._lang))
+
     # Nodes
 
     def check_node(
@@ -638,21 +657,37 @@ class ConditionChecker:
     # History since the step or task began
 
     def check_ran(
-        self, pattern: str = "", on: Nodes = "", status: Any = 0, output: str = "", before: str = ""
+        self,
+        pattern: str = "",
+        on: Nodes = "",
+        status: Any = 0,
+        output: str = "",
+        before: str = "",
+        command: str = "",
+        changes: bool = False,
+        off: str = "",
     ) -> Iterator[ConditionResult]:
-        """Check that the learner ran a matching command, optionally before the primitive `before` first started."""
+        """Check that the learner ran a matching command, optionally before the primitive `before` first started.
+
+        `command` matches a program that ran, whose own node and status then count. `pattern` matches the typed text.
+        """
+
+        def is_outcome(node: str, exit_status: int) -> bool:
+            return (not on or node in self._list_nodes(on)) and matches_value(str(exit_status), status)
 
         def is_match(step: Step) -> bool:
             action = step.input.action
-            if not isinstance(action, RunAction):
-                return False
-            if on and action.node not in self._list_nodes(on):
+            if not isinstance(action, RunAction) or (off and step.world.machines[off].on):
                 return False
             # `typed` has the lines that were entered at the command's prompts, such as that of crm.
-            command = " ".join([action.line, *map(str, action.typed or ())])
-            if not re.search(pattern, command) or not matches_value(str(step.result.exit), status):
+            if not re.search(pattern, " ".join([action.line, *map(str, action.typed or ())])):
                 return False
-            return bool(re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE))
+            if not re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE):
+                return False
+            if not (command or changes):
+                return is_outcome(action.node, step.result.exit)
+            runs = (run for line, run in iter_commands(step) if re.match(command, line))
+            return any(is_outcome(run.node, run.status) and (run.has_intervened or not changes) for run in runs)
 
         # Only the steps up to and including the one in which `before` starts count.
         steps = []
@@ -703,6 +738,15 @@ class ConditionChecker:
         for node in self._list_nodes(on):
             met = queries.has_rebooted(self._session, node)
             yield self._report(met, "rebooted" if met else "not_rebooted", node=node)
+
+    def check_rejoined(self, on: Nodes, /) -> Iterator[ConditionResult]:
+        """Check that machines have booted again while the cluster was running on another node."""
+        for node in self._list_nodes(on):
+            met = queries.has_rebooted_into_cluster(self._session, node)
+            key = (
+                "rebooted" if met else "rebooted_alone" if queries.has_rebooted(self._session, node) else "not_rebooted"
+            )
+            yield self._report(met, key, node=node)
 
     def check_duplicated(self, resource: str) -> Iterator[ConditionResult]:
         """Check that a primitive was active on several nodes at once after any input."""

@@ -11,9 +11,10 @@ from itertools import product
 from math import inf
 from typing import Final
 
-from hasim.core.cib import Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
+from hasim.course.goals.changes import normalize_element
+from hasim.course.goals.commands import iter_commands
 from hasim.course.goals.queries import (
     find_element,
     fork_at_start,
@@ -25,7 +26,6 @@ from hasim.course.goals.queries import (
 )
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
 from hasim.explain.runtime_facts import unpack_now
-from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -281,11 +281,15 @@ def has_unequal_fencing_delays(session: Session) -> bool:
     return len(limits_ms) > 1
 
 
-def is_favored_by_delay(session: Session, node: str) -> bool:
-    """Return whether the fencing of `node` always waits longer than that of any other node."""
+def is_favored_by_delay(session: Session, node: str, delay: str = "") -> bool:
+    """Return whether the fencing of `node` always waits longer than that of any other node.
+
+    If `delay` is given, it must be either that wait or the difference.
+    """
     ranges = _read_delay_ranges(session)
     shortest_ms, _ = ranges.pop(node, (0, 0))
-    return shortest_ms > max((longest_ms for _, longest_ms in ranges.values()), default=0)
+    lead_ms = shortest_ms - max((longest_ms for _, longest_ms in ranges.values()), default=0)
+    return lead_ms > 0 and (not delay or parse_duration(delay) in (shortest_ms, lead_ms))
 
 
 def can_log_in(session: Session) -> bool:
@@ -306,17 +310,10 @@ def has_simulated_after(session: Session, pattern: str) -> bool:
     has_matched = False
     for step in session.history:
         has_matched = has_matched or bool(re.search(pattern, str(step.input.to_json())))
-        action = step.input.action
-        if has_matched and isinstance(action, RunAction) and _runs_simulation(action) and not step.result.exit:
-            return True
+        for line, run in iter_commands(step) if has_matched else ():
+            if re.match("crm_simulate|crm .*(ptest|simulate)", line) and not run.status:
+                return True
     return False
-
-
-def _runs_simulation(action: RunAction) -> bool:
-    """Return whether a command line, or a reply to its prompt, calls crm_simulate or crm's command for it."""
-    text = " ".join([action.line, *map(str, action.typed or ())])
-    names = {word.rpartition("/")[2] for word in re.findall(r"[\w./-]+", text)}
-    return "crm_simulate" in names or ("crm" in names and not names.isdisjoint(("ptest", "simulate")))
 
 
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
@@ -354,23 +351,8 @@ def is_unchanged(session: Session, resource: str) -> bool:
     current = find_element(session, resource)
     if initial is None or current is None:
         return False
-    return any(each.id == resource and _normalize(each) == _normalize(current) for each in initial.resources.walk())
-
-
-NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
-
-
-def _normalize(element: Element) -> NormalizedElement:
-    """Return an element's content without ids, target-role and empty children, which tools may add."""
-    attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
-    children = set()
-    for child in element.children:
-        if child.get("name") == "target-role":
-            continue
-        tag, child_attributes, grandchildren = _normalize(child)
-        if child_attributes or grandchildren:
-            children.add((tag, child_attributes, grandchildren))
-    return element.tag, attributes, frozenset(children)
+    content = normalize_element(current)
+    return any(each.id == resource and normalize_element(each) == content for each in initial.resources.walk())
 
 
 CHECKS: Final[Mapping[str, Callable[..., bool]]] = {

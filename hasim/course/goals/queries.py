@@ -6,6 +6,7 @@ They inspect the simulated state rather than the commands typed, so any valid so
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.core.cib import Cib, Element
@@ -156,6 +157,17 @@ def has_rebooted(session: Session, node: str) -> bool:
     """Return whether the machine is on and has booted since the session began."""
     machine = session.world.machines[node]
     return machine.on and machine.booted > session.replay.initial_world.machines[node].booted
+
+
+def has_rebooted_into_cluster(session: Session, node: str) -> bool:
+    """Return whether the machine has booted since the session began, at a time when another node ran Pacemaker."""
+    worlds = (session.replay.initial_world, *(step.world for step in session.history))
+    for before, after in pairwise(worlds):
+        peers = (after.machines[peer] for peer in session.nodes if peer != node)
+        has_booted = after.machines[node].booted > before.machines[node].booted
+        if has_booted and any(peer.is_active("pacemaker.service") for peer in peers):
+            return True
+    return False
 
 
 def run_trial(session: Session, **options: Any) -> TrialOutcome:

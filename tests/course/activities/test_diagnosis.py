@@ -140,10 +140,8 @@ def test_command_that_shows_a_ban_runs_in_the_partition_that_has_it() -> None:
 
 
 def test_right_command_at_the_wrong_time_is_not_blamed_on_its_node() -> None:
-    assert (
-        "node1 and node2 are in standby"
-        in attempt_task("maintenance/rolling-reboot", "crm node standby node2").check().hint
-    )
+    hint = attempt_task("maintenance/rolling-reboot", "crm node standby node2").check().hint
+    assert "Click Start over. Before you reboot node2, make sure that node1 is online" in hint
 
 
 @pytest.mark.exhaustive(sample=1)

@@ -1,0 +1,55 @@
+"""Compare two configurations, apart from what the tools and the cluster write by themselves."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from hasim.core.cib import Cib, Element
+
+_RECORDED_PROPERTIES: Final = {
+    "cluster-infrastructure",
+    "cluster-name",
+    "dc-version",
+    "have-watchdog",
+    "last-lrm-refresh",
+}
+
+NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
+
+
+def normalize_element(element: Element) -> NormalizedElement:
+    """Return an element's content without ids, target-role and empty children, which tools may add."""
+    attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
+    children = set()
+    for child in element.children:
+        if child.get("name") == "target-role":
+            continue
+        tag, child_attributes, grandchildren = normalize_element(child)
+        if child_attributes or grandchildren:
+            children.add((tag, child_attributes, grandchildren))
+    return element.tag, attributes, frozenset(children)
+
+
+def list_changed_ids(before: Cib, after: Cib) -> list[str]:
+    """List the resources, constraints, properties, and defaults that were added, removed, or changed."""
+    old, new = _index_parts(before), _index_parts(after)
+    return [name for name in old | new if old.get(name) != new.get(name)]
+
+
+def _index_parts(cib: Cib) -> dict[str, object]:
+    """Return the content of each part of a configuration by its ID, or by its name if it is an option."""
+    parts: dict[str, object] = {}
+    for element in cib.resources.walk():
+        if element.tag in ("group", "clone", "master"):  # A change to a member is not listed twice.
+            settings = {normalize_element(child) for child in element.children if child.tag.endswith("_attributes")}
+            members = [child.id for child in element.children if child.tag in ("primitive", "group")]
+            parts[element.id] = members, {pair for _, _, pairs in settings for pair in pairs}
+        elif element.tag == "primitive":
+            parts[element.id] = normalize_element(element)
+    parts |= {constraint.id: normalize_element(constraint) for constraint in cib.constraints.children}
+    for section in (cib.crm_config, cib.rsc_defaults, cib.op_defaults):
+        for pair in section.walk():
+            name = pair.get("name")
+            if name and name not in _RECORDED_PROPERTIES:
+                parts[name] = pair.get("value")
+    return parts

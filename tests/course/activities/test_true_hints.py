@@ -1,0 +1,102 @@
+"""Tests that a hint is shown only while it is true, and that a start by hand solves nothing."""
+
+from typing import Any
+
+import pytest
+
+from hasim import Session
+from hasim.course import TaskAttempt, grade_session, load_task
+from hasim.course.activities.factory import build_task
+from hasim.course.lessons.registry import find_revisions
+
+pytestmark = pytest.mark.slow
+
+
+def play(attempt: TaskAttempt, answer: Any) -> TaskAttempt:
+    for data in attempt.exercise.parse_inputs(answer, nodes=attempt.session.nodes):
+        attempt.session.apply(data)
+    return attempt
+
+
+@pytest.mark.exhaustive(sample=3)
+@pytest.mark.parametrize(
+    ("name", "answer", "stale"),
+    [
+        ("constraints/outweigh", "crm configure location m mail inf: node2", "tie"),
+        ("resources/fix-typo", "crm resource param httpd set configfile /etc/httpd/conf/httpd.conf", "repeats"),
+        ("resources/create-mailer", "crm configure primitive mailer systemd:mailer", "Create it as"),
+        ("failures/timeout", ["crm resource param slow set op_sleep 5", {"cleanup": "slow"}], "repeats"),
+        ("failures/stray-copy", "pkill -9 httpd", "runs on both nodes"),
+        ("project/kill", ["crm resource meta httpd set migration-threshold 2", {"kill": "httpd"}], "clean up"),
+        ("project/power", [{"cleanup": "httpd"}, {"fault": "power-off", "node": "node2"}], "fail count"),
+        (
+            "machines/device",
+            (
+                "crm configure primitive mine stonith:fence_virsh ip=192.168.0.251 username=root"
+                " identity_file=/root/.ssh/fence_key pcmk_host_map='node1:vm-b;node2:vm-a'"
+                "; crm configure property stonith-enabled=true"
+            ),
+            "Identity file",
+        ),
+    ],
+)
+def test_hint_is_not_stale(name: str, answer: Any, stale: str) -> None:
+    result = play(load_task(name), answer).check()
+    assert not result
+    assert stale not in " ".join([result.hint, *result.next_hints])
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_start_by_hand_does_not_pass_a_step(lang: str) -> None:
+    result = play(load_task("building/cleanup", lang=lang), {"at": "node2", "run": "systemctl start httpd"}).check()
+    assert [is_met for _, is_met in result.goals] == [True, True, False]
+    assert "`crm_resource --force-stop -r httpd`" in result.hint
+
+
+@pytest.mark.exhaustive
+def test_stray_copy_in_an_incident_is_named_and_can_be_stopped() -> None:
+    attempt = play(load_task("incidents/not-installed"), {"at": "all", "run": "systemctl start httpd"})
+    assert not attempt.check().goals[1][1]
+    attempt.solve()
+    for _ in attempt.session.nodes:
+        if result := attempt.check():
+            break
+        _, command, place = result.hint.split("`")
+        assert attempt.session.run(place.removeprefix(" on ").rstrip("."), command).exit == 0
+        attempt.session.settle()
+    assert attempt.check()
+
+
+@pytest.mark.parametrize(
+    ("line", "counts"),
+    [
+        ("ssh node2 sudo crm_verify -L | cat", True),
+        ("crm conf verify", True),
+        ("crm_verify --help", False),
+        ("echo crm_verify", False),
+        ("crm_verify -x missing.xml; true", False),
+    ],
+)
+def test_command_counts_by_what_ran(line: str, counts: bool) -> None:
+    attempt = play(load_task("installation/valid"), ["crm configure property stonith-enabled=false", line])
+    assert bool(attempt.check()) == counts
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "revision", "mistake"),
+    [
+        ("links/told", "74f5ea35", "root-only"),
+        ("incidents/database-without-standby", "63c8fd07", "as-root"),
+        ("own/sign", "", "crossed"),
+    ],
+)
+def test_attempt_from_before_a_stricter_simulator_keeps_its_points(name: str, revision: str, mistake: str) -> None:
+    *earlier, _ = revisions = find_revisions(name)
+    old = build_task(name, revisions[revision or earlier[-1]], 1)
+    current = load_task(name, 1)
+    answer = current.exercise.variant["wrong"][mistake]
+    assert not play(current, answer).check()
+    session = Session.loads(old.setup.create_session(name=name).dumps())
+    grade = grade_session("", play(TaskAttempt(old, session), answer).session.dumps())
+    assert grade.points == grade.max_points
