@@ -3,7 +3,7 @@
     python -m scripts.fetch_suite          # the cases that the tests require (tests/data/conformance.json)
     python -m scripts.fetch_suite --all    # every case that Pacemaker's own runner lists
 
-The files keep Pacemaker's license and are written to the reference folder (see CONTRIBUTING.md).
+The files keep Pacemaker's license and are written to the reference folder (see tests/README.md).
 """
 
 from __future__ import annotations

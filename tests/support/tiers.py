@@ -121,7 +121,7 @@ def pytest_collection_finish() -> None:
 def pytest_runtest_setup(item: pytest.Item) -> None:
     support.SELF_CONTAINED = get_tier(item) in (DEFAULT, "slow")
     if get_tier(item) == "differential" and not is_network_isolated():
-        pytest.skip("real cluster programs may run only in a network namespace without routes; see CONTRIBUTING.md")
+        pytest.skip("real cluster programs may run only in a network namespace without routes; see tests/README.md")
 
 
 def is_network_isolated() -> bool:
