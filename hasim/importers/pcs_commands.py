@@ -104,14 +104,22 @@ def _load_preamble() -> str:
 
 def extract_script(text: str) -> str | None:
     """Return the commands without prompts and output, or None if none of them configures anything."""
-    if any(map(_COMMAND.match, text.split("\n"))):
-        return text
+    lines = text.split("\n")
+    # In a script, every line is a command, and "# " begins a comment. In a transcript, other lines are output.
+    is_script = any(map(_COMMAND.match, lines))
     commands: list[str] = []
-    continued = False
-    for line in text.split("\n"):
-        bare = re.sub(r"^\s*>\s", "", line) if continued else PROMPT.sub("", line, count=1)
-        continued = (continued or bare != line) and bare.endswith("\\")
-        commands += [bare] if bare != line or (commands and commands[-1].endswith("\\")) else []
+    is_continued = False
+    for line in lines:
+        is_comment = is_script and line.lstrip().startswith("#")
+        has_prompt = bool(PROMPT.match(line)) and not is_comment
+        if is_continued:
+            line = re.sub(r"^\s*>\s", "", line)
+        elif has_prompt:
+            line = PROMPT.sub("", line, count=1)
+        follows_backslash = bool(commands) and commands[-1].endswith("\\")
+        if is_script or has_prompt or follows_backslash or _STACK_COMMAND.match(line):
+            commands.append(line)
+        is_continued = (is_continued or has_prompt) and line.endswith("\\")
     return "\n".join(commands) if any(map(_COMMAND.match, commands)) else None
 
 
@@ -202,11 +210,11 @@ def run_script(
         session.write(node, _FILE, add_nodes(Cib.empty(), names).text())
         session.write(node, "/root/script", f"{_load_preamble()}{text}\n")
         with tolerate_unknown_agents():
-            result = session.run(node, f"CIB_file={_FILE} bash /root/script")
+            result = session.apply({"at": node, "run": f"CIB_file={_FILE} bash /root/script"}).result
         syntax_errors = _SYNTAX_ERROR.findall(result.stderr)
         failed = (*_iter_failures(result.stderr), *syntax_errors)
         error = error or next(iter(failed), "")
-        written = session.run(node, f"cat {_FILE}").stdout
+        written = session.world.machines[node].files.read(_FILE)
         if written.strip() and (cib := Cib.parse(written)).resources.children:
             candidates.append((cib, failed, session.run(node, f"cat {_STACK_FILE}").stdout))
             if not syntax_errors:

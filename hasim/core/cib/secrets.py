@@ -90,8 +90,8 @@ def find_secrets(text: str, programs: Collection[str] = ()) -> list[Span]:
     text : str
         The text to search.
     programs : collection of str, optional
-        Programs whose options ``-p`` and ``-P`` are harmless. For any other program, they are assumed to take a
-        password.
+        Programs whose options ``-p`` and ``-P`` are harmless, besides ``ps``. For any other program, they are assumed
+        to take a password.
 
     Returns
     -------
@@ -137,6 +137,7 @@ def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.
     clients = list(
         zip(_load_patterns("password_options"), load_toml("secrets")["password_options"].values(), strict=True)
     )
+    harmless = {*programs, *load_toml("secrets")["programs_without_password"]}
     for command in _COMMAND.finditer(text):
         # Assume -p and -P until a word names a client with options of its own, or a harmless program.
         password_letters, has_client, value_end = "pP", False, 0
@@ -151,7 +152,7 @@ def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.
                     yield value
             elif client_letters := next((letters for client, letters in clients if client.fullmatch(name)), ""):
                 password_letters, has_client = client_letters, True
-            elif name in programs and not has_client:
+            elif name in harmless and not has_client:
                 password_letters = ""
 
 
@@ -243,6 +244,8 @@ def mask_value(name: str, value: str) -> str:
         return value
     if is_secret(name) or _is_generated(value):
         return MASK
+    if any(form.fullmatch(value) for form in _load_patterns("harmless_values")):
+        return mask_text(value)
     words = value.split(maxsplit=1)
     is_command_line = _OPTION.search(value) or (len(words) > 1 and _COMMAND_PARAMETER.search(name))
     if is_command_line:
