@@ -118,8 +118,8 @@ class OutageSearch:
     ) -> None:
         self.max_downtime = max_downtime
         self.session = session = session.fork()
-        session.wait(WARMUP_SECONDS)
-        session.settle()
+        session.apply({"wait": WARMUP_SECONDS})
+        session.apply({"settle": True})
         self._runner = InjectionRunner(session, executor)
         self.nodes = session.nodes
         self.services = self._runner.state_space.services

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Self
 
 from hasim._version import __version__
@@ -92,7 +92,7 @@ class Replay:
         self._listeners: list[Callable[[], None]] = []
         self._group_start: int | None = None
         self._sampler: StateSampler | None = None
-        """The sampler that runs new inputs if their timeline is certain to be needed."""
+        """The sampler that runs new inputs if their timeline is likely to be needed."""
 
     @classmethod
     def _from_header(cls, header: Mapping[str, Any]) -> Self:
@@ -302,7 +302,7 @@ class Replay:
         'node1\n'
         """
         self._check_node(node)
-        return self.apply(RunAction(node, line)).result
+        return self._apply_action(RunAction(node, line)).result
 
     def write(self, node: str, path: str, text: str) -> CommandResult:
         """Create or overwrite a file on a simulated node.
@@ -363,7 +363,7 @@ class Replay:
         <Step wait=30, time=30.0s>
         """
         start = self.time
-        step = self.apply({"wait": self._convert_wait("seconds", seconds)})
+        step = self._apply_action({"wait": self._convert_wait("seconds", seconds)})
         if step.result.exit:
             duration = format_duration(self.time - start, self.lang)
             warnings.warn(translate("session.wait_interrupted", self.lang, duration=duration), stacklevel=2)
@@ -389,7 +389,7 @@ class Replay:
         >>> Session("tutorial").settle()
         True
         """
-        return self.apply(SettleAction()).settled
+        return self._apply_action(SettleAction()).settled
 
     def step(self, limit: Duration = 600) -> Step | None:
         """Advance the simulated time to the next event.
@@ -463,7 +463,7 @@ class Replay:
         """Yield a fork, and take over its new inputs as one undo step unless the ``with`` block raises."""
         draft = self.fork()
         draft._group_start = self._group_start
-        draft._sampler = self._sampler
+        draft._sampler = self._sampler or self._action_sampler
         with draft.replay.undo_group():
             yield draft
         self._state.steps = draft._state.steps
@@ -471,13 +471,22 @@ class Replay:
         self._state.undone_adoption = None
         self._notify_listeners()
 
+    @cached_property
+    def _action_sampler(self) -> StateSampler:
+        from hasim.replay.history.state_sampling import StateSampler
+
+        return StateSampler()
+
+    def _apply_action(self, action: InputAction | Mapping[str, Any]) -> Step:
+        """Apply an input of the user. Unlike `apply`, which also serves loading and grading, sample it as it runs."""
+        with self._sample_inputs():
+            return self.apply(action)
+
     @contextmanager
     def _sample_inputs(self) -> Iterator[None]:
         """Sample the inputs of a ``with`` block while they run, so that the timeline need not replay them."""
-        from hasim.replay.history.state_sampling import StateSampler
-
         outer = self._sampler
-        self._sampler = outer or StateSampler()
+        self._sampler = outer or self._action_sampler
         try:
             yield
         finally:
@@ -485,7 +494,8 @@ class Replay:
 
     def _run_input(self, session_input: SessionInput) -> Step:
         """Run an input and return its step with a new checksum. Note the first saved checksum that differs."""
-        run = self._sampler.run_step if self._sampler else run_step
+        # The timeline begins after the inputs that build a cluster.
+        run = self._sampler.run_step if self._sampler and not session_input.is_initial else run_step
         refusal = partial(translate, "session.too_large", self.lang)
         with measure_work(refusal, self._size.cluster_size) as meter:
             step = run(self.world, session_input)

@@ -8,7 +8,6 @@ from math import inf
 import pytest
 
 from hasim import Cluster, Session
-from hasim.replay.history.state_sampling import StateSampler
 from hasim.simulator.stack.daemons import transition_engine
 
 HOUR_SECONDS = 3600
@@ -59,9 +58,8 @@ def test_cost_of_a_failure_is_independent_of_the_history() -> None:
     assert count_calls(cluster.replay.timeline) < 1.5 * sum(calls)
 
 
-def test_actions_of_a_sampling_session_are_not_replayed() -> None:
+def test_actions_are_not_replayed() -> None:
     cluster = build_cluster(DAY_SECONDS)
-    cluster._sampler = StateSampler(logs=False)
     cluster.replay.timeline()
     action_calls = count_calls(lambda: cluster.power("node1", on=False))
     assert count_calls(cluster.replay.timeline) < action_calls / 3
@@ -126,11 +124,10 @@ def test_recurring_date_rule_is_applied_during_a_long_wait() -> None:
 
 @pytest.mark.slow
 def test_replay_without_logs_gives_the_same_timeline() -> None:
-    replayed, sampled = Session("tutorial"), Session("tutorial")
-    sampled._sampler = StateSampler(logs=True)
-    for session in (replayed, sampled):
-        session.kill("httpd")
-        session.power("node1", on=False)
-        session.power("node1", on=True, settle=False)
-        session.wait(HOUR_SECONDS)
+    sampled = Session("tutorial")
+    sampled.kill("httpd")
+    sampled.power("node1", on=False)
+    sampled.power("node1", on=True, settle=False)
+    sampled.wait(HOUR_SECONDS)
+    replayed = Session.loads(sampled.dumps())
     assert replayed.replay.timeline() == sampled.replay.timeline()

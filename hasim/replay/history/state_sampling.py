@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from itertools import chain
-from operator import is_
+from operator import attrgetter, is_
 from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib, Element
@@ -53,6 +53,7 @@ from hasim.util.execution_budget import BudgetPause
 
 MULTIPLE_ACTIVE: Final = "multiple active"
 """The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
+_read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 
@@ -113,6 +114,8 @@ class _Inspection(NamedTuple):
     """What the primitives on a machine do, and those of them whose main process runs."""
 
     machine: Machine
+    inspected: Machine
+    """The earlier state of `machine` from which the result was read."""
     activity: ServingPrimitives
     running: frozenset[str]
 
@@ -279,7 +282,11 @@ class StateSampler:
 
     def _cache_samples(self, sim: _SampledWorld, before: World, step: Step) -> None:
         """Store the samples that `sim` took during a step in that step, followed by a sample of the final state."""
-        self._inspections.clear()  # Inspect every machine for the final state, including those that appear unchanged.
+        # For the final state, inspect a machine again if anything but its logs and its shell has changed.
+        for name, machine in step.world.machines.items():
+            cached = self._inspections.get(name)
+            if cached and not _are_identical(_read_settings(cached.inspected), _read_settings(machine)):
+                del self._inspections[name]
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
         if not samples or samples[-1] != last:  # Samples are equal if their states are, whatever their times.
@@ -313,15 +320,14 @@ class StateSampler:
         if cached is not None and cached.machine is machine:
             return cached
         if cached is not None and has_same_resources(cached.machine, machine):
-            activity = cached.activity
-            running = cached.running
+            inspection = cached._replace(machine=machine)
         else:
             # Fence devices and other resources that exist only inside Pacemaker leave nothing to inspect.
             parts = [part for part in self._catalog.parts if not part.agent.in_executor]
             activity = read_activity(machine, parts)
             serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
             running = frozenset(part.id for part in serving if part.is_running(machine))
-        inspection = _Inspection(machine, activity, running)
+            inspection = _Inspection(machine, machine, activity, running)
         self._inspections[machine.name] = inspection
         return inspection
 
