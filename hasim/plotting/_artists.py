@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import chain
@@ -13,7 +14,7 @@ from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
 from matplotlib.patches import FancyBboxPatch, PathPatch
-from matplotlib.text import Text
+from matplotlib.path import Path
 from matplotlib.transforms import Transform, TransformedPatchPath
 
 from hasim.plotting._axes import get_font_size
@@ -21,23 +22,27 @@ from hasim.plotting._marks import (
     HATCH_LINE_EM,
     RULE_DASHES,
     SHAPE_OUTLINE_EM,
+    Box,
     Edge,
     Hatch,
     Label,
     Mark,
     PlainMark,
+    Rect,
     Rule,
     Segments,
     Shapes,
     VertexLabel,
     format_gid,
 )
-from hasim.plotting._sugiyama import Point
-from hasim.plotting._svg import InlineFigure
+from hasim.plotting._svg import BaselineText
+
+_REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "client:", "lane")
+"""The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
 
 
 def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
-    """Draw each distinct mark once, and return the artists. In an `InlineFigure`, only those of networkx have one.
+    """Draw each distinct mark once, and return the artists.
 
     `moments` has the marks of each frame of an animation. The gid (SVG id) of an artist records the frames that show
     it, as in "label|0110".
@@ -46,63 +51,90 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     marks_by_moment = [set(marks) for marks in moments]
     distinct_marks = dict.fromkeys(chain.from_iterable(moments))
     visibilities = {mark: tuple(mark in marks for marks in marks_by_moment) for mark in distinct_marks}
-    figure = ax.figure
-    draw_mark = _draw_reusable_mark if len(moments) > 1 else _draw_mark
+    if len(moments) > 1:
+        visibilities = _join_boxes(visibilities)
+    is_reused = len(moments) > 1
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
+    uses: Counter[PlainMark] = Counter()
     artists = []
     for mark, visibility in visibilities.items():
-        gid = format_gid(mark.gid, visibility)
         if isinstance(mark, Edge | VertexLabel):  # networkx draws these in data coordinates.
-            artist = draw_mark(ax, mark, em)
-        elif isinstance(figure, InlineFigure):
-            figure.add_mark(ax, mark, gid, transform)
-            continue
+            artist = (_reuse_graph_mark if is_reused else _draw_graph_mark)(ax, mark, em)
         else:
-            artist = _create_artist(mark, em)
+            look = _remove_position(mark)
+            uses[look] += 1
+            artist = _reuse_artist(ax, look, em, uses[look]) if is_reused else _create_artist(look, em)
+            _set_position(artist, mark)
             artist.set_transform(transform)
         if artist.axes is None:
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
-        artist.set_gid(gid)
+        artist.set_gid(format_gid(mark.gid, visibility))
         artists.append(artist)
     return artists
 
 
-def _create_artist(mark: PlainMark, em: float) -> Artist:
-    """Return the matplotlib artist for a mark. `em` is the font size in points."""
+def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[bool, ...]]:
+    """Replace the plain boxes that differ only in their rectangles, and appear at the same moments, with `Shapes`."""
+    joined: dict[Mark, tuple[bool, ...]] = {}
+    groups: dict[tuple[Shapes, tuple[bool, ...]], list[Rect]] = defaultdict(list)
+    for mark, visibility in visibilities.items():
+        if isinstance(mark, Box) and mark.gid.startswith(_REPEATED_GIDS) and mark.outline == "none":
+            groups[Shapes((), mark.fill, zorder=mark.zorder, gid=mark.gid), visibility].append(mark.rect)
+        else:
+            joined[mark] = visibility
+    for (shapes, visibility), rects in groups.items():
+        joined[shapes._replace(rects=tuple(rects))] = visibility
+    return joined
+
+
+def _remove_position(mark: PlainMark) -> PlainMark:
+    """Return what decides the look of a mark, so that marks that can use the same artist are equal."""
     if isinstance(mark, Label):
-        text = Text(mark.x, mark.baseline, mark.text, color=mark.color, ha=mark.align)
-        text.set_fontsize(mark.scale * em)
-        text.set_fontweight("bold" if mark.bold else "normal")
-        return text
+        return mark._replace(x=0, y=0, gid="")
     if isinstance(mark, Rule):
-        xs, ys = zip(mark.start, mark.end, strict=True)
-        line = Line2D(xs, ys, linewidth=mark.width * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder)
-        line.set_dashes(RULE_DASHES if mark.is_dashed else (None, None))
-        return line
+        return mark._replace(start=(0, 0), end=(0, 0), gid="")
     if isinstance(mark, Segments):
-        return _join_lines(
-            mark.ends, lw=mark.width * em, color=mark.color, solid_capstyle="projecting", zorder=mark.zorder
-        )
-    if isinstance(mark, Hatch):
-        return _join_lines(
-            mark.list_ends(), lw=HATCH_LINE_EM * em, color=mark.color, solid_capstyle="butt", zorder=mark.zorder
-        )
+        return mark._replace(ends=(), gid="")
     if isinstance(mark, Shapes):
-        return PathPatch(
-            mark.build_path(), facecolor=mark.fill, edgecolor=mark.outline, lw=SHAPE_OUTLINE_EM * em, zorder=mark.zorder
-        )
-    rect = mark.rect
+        return mark._replace(rects=(), gid="")
+    return mark._replace(rect=Rect(0, 0, 0, 0), gid="")
+
+
+def _create_artist(mark: PlainMark, em: float) -> Artist:
+    """Return a matplotlib artist with the look of a mark, for `_set_position`. `em` is the font size in points."""
+    if isinstance(mark, Label):
+        weight = "bold" if mark.bold else "normal"
+        return BaselineText(text=mark.text, color=mark.color, ha=mark.align, size=mark.scale * em, weight=weight)
+    if isinstance(mark, Rule | Segments | Hatch):
+        width = HATCH_LINE_EM if isinstance(mark, Hatch) else mark.width
+        line = Line2D([], [], linewidth=width * em, color=mark.color, zorder=mark.zorder)
+        line.set_solid_capstyle("projecting" if isinstance(mark, Segments) else "butt")
+        if isinstance(mark, Rule) and mark.is_dashed:
+            line.set_dashes(RULE_DASHES)
+        return line
+    style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "zorder": mark.zorder}
+    if isinstance(mark, Shapes):
+        return PathPatch(Path.unit_rectangle(), linewidth=SHAPE_OUTLINE_EM * em, **style)
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
-    style: dict[str, Any] = {"facecolor": mark.fill, "edgecolor": mark.outline, "linestyle": mark.style}
-    return FancyBboxPatch((rect.left, rect.top), rect.width, rect.height, shape, zorder=mark.zorder, **style)
+    return FancyBboxPatch((0, 0), 0, 0, shape, linestyle=mark.style, **style)
 
 
-def _join_lines(ends: Sequence[tuple[Point, Point]], **style: Any) -> Line2D:
-    """Return one artist for several straight lines."""
-    points = [point for start, end in ends for point in (start, end, (nan, nan))]  # NaN interrupts the path.
-    return Line2D([x for x, _ in points], [y for _, y in points], **style)
+def _set_position(artist: Any, mark: PlainMark) -> None:
+    """Give an artist from `_create_artist` the position and the size of a mark."""
+    if isinstance(mark, Label):
+        artist.set_position((mark.x, mark.baseline))
+    elif isinstance(mark, Box):
+        artist.set_bounds(mark.rect.left, mark.rect.top, mark.rect.width, mark.rect.height)
+    elif isinstance(mark, Shapes):
+        artist.set_path(mark.build_path())
+    elif isinstance(mark, Rule):
+        artist.set_data(*zip(mark.start, mark.end, strict=True))
+    else:
+        ends = mark.list_ends() if isinstance(mark, Hatch) else mark.ends
+        points = [point for start, end in ends for point in (start, end, (nan, nan))]  # NaN interrupts the path.
+        artist.set_data([x for x, _ in points], [y for _, y in points])
 
 
 def _draw_vertex_label(ax: Axes, mark: VertexLabel, em: float) -> Artist:
@@ -142,9 +174,15 @@ def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
     return artist
 
 
-def _draw_mark(ax: Axes, mark: Edge | VertexLabel, em: float) -> Artist:
+def _draw_graph_mark(ax: Axes, mark: Edge | VertexLabel, em: float) -> Artist:
     return _draw_edge(ax, mark, em) if isinstance(mark, Edge) else _draw_vertex_label(ax, mark, em)
 
 
-_draw_reusable_mark: Final = lru_cache(maxsize=1024)(_draw_mark)
-"""The Board empties and reuses its Axes for each step, and many marks stay the same."""
+# The Board empties and reuses its Axes for each step. A new column moves most marks, but few change their look.
+_reuse_graph_mark: Final = lru_cache(maxsize=512)(_draw_graph_mark)
+
+
+@lru_cache(maxsize=1024)
+def _reuse_artist(_ax: Axes, look: PlainMark, em: float, _number: int) -> Artist:
+    """Return the artist that an Axes has for its first, second, or any other mark of a look."""
+    return _create_artist(look, em)

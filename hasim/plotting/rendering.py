@@ -22,7 +22,6 @@ from hasim.views.palette import LIGHT, Palette
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
-    from hasim.plotting._svg import InlineFigure
     from hasim.plotting.comparison import ComparisonLike
     from hasim.replay.replay import Replay
     from hasim.views.timeline_series import Moment
@@ -33,7 +32,7 @@ RENDER_LOCK: Final = RLock()
 CELL_WIDTH_PIXELS: Final = 520
 """The width of a cell's figure, which fits beside the Board on a laptop without being scaled down."""
 _MAX_PIXELS: Final = 4000
-_LAST_FIGURE: Final[dict[object, InlineFigure]] = {}
+_LAST_FIGURE: Final[dict[object, Figure]] = {}
 """The figure of `render_moments`, which is reused because creating Axes and ticks takes a third of the time."""
 
 
@@ -61,10 +60,11 @@ class RenderedPlot(NamedTuple):
 
 
 @contextmanager
-def _use_page_style(palette: Palette) -> Iterator[None]:
-    """Put the page's style into effect instead of the user's ``rcParams``."""
+def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
+    """Yield a figure of `size` inches, with the page's style in effect instead of the user's ``rcParams``."""
     with RENDER_LOCK:
         from matplotlib import style
+        from matplotlib.figure import Figure
 
         settings: dict[str, Any] = {
             "font.size": 9,
@@ -81,16 +81,7 @@ def _use_page_style(palette: Palette) -> Iterator[None]:
             "axes.edgecolor": palette.border,
         }
         with style.context(["default", settings]):
-            yield
-
-
-@contextmanager
-def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
-    """Yield a figure of `size` inches, with the page's style in effect."""
-    with _use_page_style(palette):
-        from matplotlib.figure import Figure
-
-        yield Figure(figsize=size)
+            yield Figure(figsize=size)
 
 
 def encode_figure(
@@ -143,22 +134,22 @@ def render_moments(
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
     The keywords are passed to `plot_recent`.
     """
-    with _use_page_style(palette):
+    with open_figure(palette=palette) as blank:
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
-        from hasim.plotting._svg import InlineFigure
+        from hasim.plotting._svg import render_svg
         from hasim.plotting.overview import plot_recent
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches = _convert_to_inches(size)
         # Reuse the last figure, because creating Axes and ticks is slow.
         cache_key = (palette, lang, only)
-        figure = _LAST_FIGURE.pop(cache_key, None) or InlineFigure()
+        figure = _LAST_FIGURE.pop(cache_key, blank)
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only, page=page)
         figure.set_frameon(False)
-        svg = figure.render_svg()
+        svg = render_svg(figure)
         _LAST_FIGURE.clear()
         _LAST_FIGURE[cache_key] = figure
         alt_text = get_alt_text(figure)
@@ -179,17 +170,16 @@ def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], 
 
 def render_inline(plot: Callable[..., object], size_px: tuple[float, float], palette: Palette) -> str:
     """Call `plot` with an empty `figure` of `size_px` CSS pixels, and return an SVG element with alternative text."""
-    with _use_page_style(palette):
+    with open_figure(_convert_to_inches(size_px), palette) as figure:
         from matplotlib import rcParams
 
         from hasim.plotting._axes import get_alt_text
-        from hasim.plotting._svg import InlineFigure
+        from hasim.plotting._svg import render_svg
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans"})
-        figure = InlineFigure(figsize=_convert_to_inches(size_px))
         plot(figure=figure)
         figure.set_frameon(False)
-        svg = _prepare_inline(figure.render_svg())
+        svg = _prepare_inline(render_svg(figure))
     return svg.replace("<svg", f'<svg role="img" aria-label="{escape(get_alt_text(figure))}"', 1)
 
 

@@ -78,7 +78,8 @@ def read_strips(svg: Element, index: int, timeline: Timeline) -> dict[str, str]:
         if kind == "select":
             names.append((float(each.find(".//{*}text").get("y")), value))
         elif kind == "current-client":
-            statuses.append((float(each.find(".//{*}rect").get("y")), value))
+            _, _, y, *_ = each.find(".//{*}path").get("d").split()
+            statuses.append((float(y), value))
     # A single service is named in the title. Of several blocks, those without a strip come last.
     resources = [name for _, name in sorted(names)] or [read_title(svg, index).partition(": ")[2]]
     pairs = zip(resources, sorted(statuses), strict=False)

@@ -132,24 +132,19 @@ def test_history_has_a_color_for_each_node() -> None:
 
 
 @pytest.mark.slow
-def test_board_image_has_the_texts_of_the_matplotlib_figure_in_the_same_places() -> None:
+def test_board_image_has_its_texts_without_the_undocumented_writer(monkeypatch: pytest.MonkeyPatch) -> None:
     session = Session("tutorial")
     session.kill("httpd")
     moments = [Moment(session.world.time, build_cluster_view(session))]
-    for _ in range(2):  # The second image reuses the figure.
-        svg, _, _ = render_moments(session, moments, (640, 245), LIGHT, lang="en", only="failcounts")
-    with open_figure() as figure:
-        figure.set_dpi(72)
-        plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), "en", moments=moments, only="failcounts")
-    (ax,) = figure.axes
-    root = ElementTree.fromstring(svg)
-    groups = [group for group in root.iterfind(".//{*}g/{*}text/..") if group.get("data-gid") != "title"]
-    assert [(group.get("data-gid"), group[0].text) for group in groups] == [
-        (text.get_gid(), text.get_text()) for text in ax.texts
-    ]
-    for (element,), text in zip(groups, ax.texts, strict=True):
-        x, y = text.get_transform().transform(text.get_position())
-        assert [float(element.attrib[name]) for name in "xy"] == pytest.approx([x, figure.bbox.height - y], abs=0.01)
+
+    def read_texts() -> list[str | None]:
+        svg, _, _ = render_moments(session, moments, (640, 245), LIGHT, lang="en")
+        return [text.text for text in ElementTree.fromstring(svg).iterfind(".//{*}text")]
+
+    texts = read_texts()
+    assert "1 of 3" in texts
+    monkeypatch.setattr("hasim.plotting._svg._can_write_elements", lambda _: False)
+    assert read_texts() == texts
 
 
 @pytest.mark.slow
