@@ -6,7 +6,7 @@ import os
 import sqlite3
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -70,13 +70,19 @@ def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> None:
 
 @pytest.fixture(autouse=True)
 def reset_notebook_record() -> None:
-    """Start each test without the attempts, answers, edition, and activities of earlier tests."""
+    """Start each test without the attempts, answers, and activities of earlier tests."""
     if module := sys.modules.get("hasim.lab.record"):
         module.RECORD.reset()
-    if module := sys.modules.get("hasim.course.lessons.notebooks"):
-        module.OPEN_NOTEBOOK.edition = None
     if module := sys.modules.get("hasim.course.lessons.registry"):
         module._registered.clear()
+
+
+@pytest.fixture(autouse=True)
+def reset_edition() -> Iterator[None]:
+    """Keep the edition of a lesson from reaching later tests, or the wider fixtures that are set up before them."""
+    yield
+    if module := sys.modules.get("hasim.course.lessons.notebooks"):
+        module.OPEN_NOTEBOOK.edition = None
 
 
 @pytest.fixture

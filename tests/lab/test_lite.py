@@ -143,7 +143,7 @@ def test_lesson_1_runs_when_download_fails(folder: Path, site: jupyterlite.Serve
     assert [] == [f"{name}: {error}" for name, _, error in cells if error]
     assert "fail-count=" in printed["mon-both"]
     page.wait_for_selector(".hasim-diagram")
-    assert "クライアント" in page.inner_text(".hasim-client")  # The language follows the folder name.
+    assert "クライアント" in page.inner_text(".hasim-client")
     assert 1 <= page.locator(".hasim-controls").count()
     check_clicks(page)
     save_screenshot(page)
