@@ -266,14 +266,12 @@ class Backup {
 
   /** Replace this notebook with one that has all its work. If that would lose a cell, return the file that keeps it. */
   private async load(notebook: INotebookContent): Promise<string | undefined> {
-    const { content, context } = this.panel;
+    const { context } = this.panel;
     const current = { path: context.path, content: this.model.sharedModel.toJSON() };
     const replacedPath = await keepReplaced(this.target, current, notebook);
     getRecordState(context).load(notebook);
     await this.restore();
-    content.activeCellIndex = notebook.cells.findLastIndex(({ outputs }) => Array.isArray(outputs) && outputs.length);
     this.panel.activate();
-    content.scrollToItem(content.activeCellIndex, "center").catch(() => {}); // rejected if another scroll replaces it
     return replacedPath;
   }
 

@@ -56,12 +56,16 @@ export class Resumer {
     await this.enqueue(() => this.resume(isUpdated));
   }
 
-  /** Replace the simulation with the one in the notebook's record. */
+  /** Replace the simulation with the one in the notebook's record, and show the place where it was left. */
   restore(): Promise<void> {
     return this.enqueue(async () => {
       await this.connection.ensureKernel();
       this.connection.sendHandshake();
-      return this.isCoursePage && this.rebuild(true);
+      const hasResumed = this.isCoursePage && (await this.rebuild(true));
+      if (this.panel.isDisposed) return hasResumed;
+      const lastOutput = listOutputs(this.panel.context.model).at(-1);
+      showCell(this.panel, this.flow.findCurrent()?.model.id ?? lastOutput?.cell.id);
+      return hasResumed;
     });
   }
 
