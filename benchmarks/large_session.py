@@ -44,7 +44,7 @@ def act(cluster: Cluster, count: int) -> None:
         cluster.standby(node)
         cluster.kill(second)
         cluster.online(node)
-        cluster.move(third, node)
+        cluster.move(third, other if node in cluster.running()[third] else node)
         cluster.unmove(third)
         cluster.power(other, on=False)
         cluster.cleanup(first)

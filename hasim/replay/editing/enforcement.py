@@ -25,6 +25,7 @@ from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.settle import SETTLE_TIMEOUT_MS, is_busy, is_only_monitoring
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.records import OperationResultRecord
 from hasim.simulator.stack.status.service_availability import IGNORED_DIRECTORIES
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -74,9 +75,13 @@ class ChangeEnforcer:
         """Raise SessionError unless the command has run, and the alternative has the chosen values."""
         if self._command and not self._has_run_command:
             raise VerbError(self._failures[self._command])
+        # The scheduler can ignore a value that is configured, as it does a failure timeout after on-fail=block.
+        cib = get_current_cib(self.alternative.world)
+        is_configured = cib is not None and cib.configuration == self._up_to_date_configuration
         for change, in_force_for in self._in_force_for.items():
             values = read_setting(self.alternative.world, change.name, change.resource).values()
-            if not in_force_for or any(value != change.value for value in values):
+            is_missing = not is_configured and any(value != change.value for value in values)
+            if not in_force_for or is_missing:
                 key = "what_if.no_resource" if self.alternative.cib() and not values else "session.cluster_down"
                 reason = self._failures.get(change) or translate(key, self._lang)
                 raise build_setting_error(change.name, reason, self._lang)
