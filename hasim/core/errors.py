@@ -27,6 +27,11 @@ class UnknownNameError(SessionError, KeyError):
 class VerbError(SessionError):
     """An action such as `Session.move` is not possible in the current state, or its command failed."""
 
+    def __init__(self, message: str, output: str = "") -> None:
+        super().__init__(message)
+        self.output = output
+        """What the failed command printed, if there was one."""
+
 
 def check_name(kind: str, name: object, known: Iterable[object], lang: str, *, similarity: float = 0.6) -> None:
     """Raise UnknownNameError, with the closest match or the valid choices, unless `name` is known."""

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from weakref import WeakSet
 
 from hasim.core.configuration import MONITOR_SECONDS
+from hasim.core.errors import VerbError
 from hasim.course.lessons.notebooks import detect_command_language
 from hasim.course.questions.predictions import PredictionLog
 from hasim.i18n import format_list, translate
@@ -255,7 +256,7 @@ class BoardController(ObservableBoardState):
                 verb()
             except SessionError as error:
                 rejection = error  # Raised below, because `run_step` catches all exceptions.
-                self._log_rejection(str(error), attempt, obstacle)
+                self._log_rejection(error, attempt, obstacle)
                 return
             self.show_progress()
             self._log_steps(self.session.history[start:])
@@ -266,13 +267,13 @@ class BoardController(ObservableBoardState):
         if rejection is not None:
             raise rejection
 
-    def _log_rejection(self, message: str, attempt: str, obstacle: str) -> None:
+    def _log_rejection(self, error: SessionError, attempt: str, obstacle: str) -> None:
         """Log an error message as the output of the line `attempt`, if any, and use `obstacle` as the caption."""
         if attempt:
-            _, _, output = message.partition("\n")  # A tool's own output follows the line that names its command.
-            self.outcome = StepOutcome([attempt], output or message, failed=True)
+            output = error.output if isinstance(error, VerbError) else ""
+            self.outcome = StepOutcome([attempt], output or str(error), failed=True)
         else:
-            self.outcome = StepOutcome(error=message)
+            self.outcome = StepOutcome(error=str(error))
         self.outcome.reply = obstacle or translate("board.rejected", self.lang)
 
     def _log_steps(self, steps: Sequence[Step]) -> None:

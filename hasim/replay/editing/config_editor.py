@@ -118,7 +118,7 @@ class ConfigEditor:
             session.replay.seek(len(session.history) - 1)
             output = (result.stderr or result.stdout).strip()
             fields = {"command": command, "node": node, "status": result.exit, "output": output}
-            raise VerbError(translate("session.command_failed", session.lang, **fields))
+            raise VerbError(translate("session.command_failed", session.lang, **fields), output)
 
     def _record(self, data: Mapping[str, Any]) -> Step:
         """Apply an input with the editor's metadata, and mark it as a part of the current call, if there is one."""

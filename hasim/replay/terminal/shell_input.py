@@ -6,12 +6,11 @@ from dataclasses import dataclass
 from hasim.simulator.linux.shell.parser import parse
 from hasim.simulator.linux.shell.tty import ReplCheckpoint
 from hasim.simulator.linux.shell.typed_lines import is_commented_command
-from hasim.simulator.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
+from hasim.simulator.linux.shell.word_parser import IncompleteInputError, ShellSyntaxError, UnsupportedSyntaxError
 from hasim.simulator.stack import World
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_execution
 
 HEREDOC = re.compile(r"(?<!<)<<-?\s*\\?(['\"]?)([A-Za-z_][\w.-]*|!)\1")
-INCOMPLETE_ERRORS = ("unexpected EOF while looking for", "syntax error: unexpected end of file")
 
 
 def format_prompt(world: World, node: str) -> str:
@@ -57,9 +56,9 @@ def is_complete_command(command: str) -> bool:
     try:
         with isolate_execution():
             parse(command)
-    except ShellSyntaxError as error:
-        return not str(error).startswith(INCOMPLETE_ERRORS)
-    except (UnsupportedSyntaxError, NestingTooDeep, BudgetExceeded):
+    except IncompleteInputError:
+        return False
+    except (ShellSyntaxError, UnsupportedSyntaxError, NestingTooDeep, BudgetExceeded):
         return True  # Running the command reports the problem.
     return True
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from hasim.simulator.linux.shell.syntax_tree import LiteralText, Word
 from hasim.simulator.linux.shell.word_parser import (
+    IncompleteInputError,
     Parse,
     ShellSyntaxError,
     UnsupportedSyntaxError,
@@ -108,7 +109,7 @@ class ShellTokenReader:
     def make_syntax_error(self) -> ShellSyntaxError:
         """Return bash's syntax error for the current token."""
         if not self.token.text and self.token.word is None:
-            return ShellSyntaxError("syntax error: unexpected end of file")
+            return IncompleteInputError("syntax error: unexpected end of file")
         shown = "newline" if self.token.text == "\n" else self.token.text
         return ShellSyntaxError(f"syntax error near unexpected token `{shown}'")
 

@@ -48,12 +48,16 @@ class ShellSyntaxError(Exception):
     """A line that bash would reject. The message is bash's error text without the program name."""
 
 
+class IncompleteInputError(ShellSyntaxError):
+    """A line that ends inside a quote or a compound command, so that more lines could complete it."""
+
+
 class UnsupportedSyntaxError(Exception):
     """Raised for a shell feature that is not simulated. The message names the feature."""
 
 
 def make_unmatched_error(quote: str) -> ShellSyntaxError:
-    return ShellSyntaxError(f"unexpected EOF while looking for matching `{quote}'")
+    return IncompleteInputError(f"unexpected EOF while looking for matching `{quote}'")
 
 
 class WordReader:
