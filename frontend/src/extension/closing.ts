@@ -17,6 +17,7 @@ import { markInterrupted } from "./unsaved_work";
 
 const OPEN_LINK_COMMAND = "rendermime:handle-local-link";
 const REPLY_TIMEOUT_MS = 3000;
+const CLICK_TIMEOUT_MS = 20_000; // a crowded server can take long over the learner's last click
 const KERNEL_POLL_MS = 1000;
 const MAX_IDLE_POLLS = 10;
 
@@ -30,7 +31,8 @@ async function hasRunOwnCode({ content: notebook, context }: NotebookPanel, conn
   const hasRun = (cell: Cell) => isRunning(cell) || (isCodeCell(cell.model) && cell.model.executionCount);
   const isPython = (cell: Cell) => readProgress(cell).kind === "python";
   const estimate = { has_own_code: notebook.widgets.filter(hasRun).some(isPython) }; // for a kernel that is busy
-  const timeout = sleep(REPLY_TIMEOUT_MS).then(() => estimate);
+  const isReplyDue = connection.status === "connected" && !notebook.widgets.some(isRunning);
+  const timeout = sleep(isReplyDue ? CLICK_TIMEOUT_MS : REPLY_TIMEOUT_MS).then(() => estimate);
   const history = await Promise.race([connection.request("report_history", context.path), timeout]);
   return (history ?? estimate).has_own_code;
 }
