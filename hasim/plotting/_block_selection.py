@@ -57,16 +57,8 @@ def select_blocks(
     if heights.measure_blocks(blocks) <= room:
         return tuple(blocks)
     ranked = sorted(blocks, key=lambda block: _rank_block(block, selected, marked), reverse=True)
-    lanes = [(block, lane) for block in ranked for lane in _sort_lanes(block, marked)]
-    # A service is misread without a node that it ran on, so each block is completed before the next begins.
-    needed = find_needed_lanes(ranked, marked)
-    rows: list[tuple[ServiceBlock, Lane | None]] = []
-    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) in needed]
-    rows += [(block, None) for block in ranked if _is_eventful(block, marked)]
-    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) not in needed]
-    rows += [(block, None) for block in ranked]
     kept: dict[str, list[Lane | None]] = {}
-    for block, lane in rows:
+    for block, lane in _rank_rows(ranked, marked):
         height = heights.measure_lane(lane) if lane else 0
         height += 0 if block.service in kept else heights.measure_strip(block)
         if height <= room or not kept:
@@ -76,6 +68,19 @@ def select_blocks(
     return tuple(
         block._replace(lanes=tuple(lane for lane in block.lanes if lane in kept[block.service])) for block in shown
     )
+
+
+def _rank_rows(ranked: Sequence[ServiceBlock], marked: Collection[Lane]) -> list[tuple[ServiceBlock, Lane | None]]:
+    """Return the rows of ranked blocks, the most important first. A row without a lane is the block's strip."""
+    lanes = [(block, lane) for block in ranked for lane in _sort_lanes(block, marked)]
+    # A service is misread without a node that it ran on, so each block is completed before the next begins.
+    needed = find_needed_lanes(ranked, marked)
+    rows: list[tuple[ServiceBlock, Lane | None]] = []
+    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) in needed]
+    rows += [(block, None) for block in ranked if _is_eventful(block, marked)]
+    rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) not in needed]
+    rows += [(block, None) for block in ranked]
+    return rows
 
 
 def find_needed_lanes(blocks: Sequence[ServiceBlock], marked: Collection[Lane]) -> set[tuple[str, str]]:

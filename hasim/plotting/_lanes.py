@@ -290,18 +290,22 @@ class LaneChart(TimeChart):
                 space.marks += list_state_marks(box, style)
 
             color = self.palette.muted if is_back else None
-            bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
-            has_bar = any(value and since < end and until > start for since, until, value in bars)
-            if space.row.has_two_lines or not has_bar:  # In a thin lane, the word takes the place of a bar.
-                word = Label(0, 0, style.format_word(self.lang), color, gid="state")
-                row = space.row
-                ys = [row.label_y, (row.top + row.floor) / 2, row.top + 0.55]
-                has_count = any(since < end and until > start for since, until, _ in lane.list_count_bars())
-                self._add_word(space, start, end, word, ys[::-1] if has_count else ys)
+            self._name_state(space, lane, start, end, Label(0, 0, style.format_word(self.lang), color, gid="state"))
         for start, end, is_banned in lane.is_banned.list_periods():
             if is_banned and space.row.has_two_lines:
                 word = Label(0, 0, _BAN_STYLE.format_word(self.lang), self.palette.error, gid="banned")
                 self._add_word(space, start, end, word, [space.row.label_y])
+
+    def _name_state(self, space: LaneSpace, lane: Lane, start: float, end: float, word: Label) -> None:
+        """Write the word of a node's state within its period, away from any fail count."""
+        row = space.row
+        bars = [*lane.role.list_periods(), *lane.is_banned.list_periods()]
+        has_bar = any(value and since < end and until > start for since, until, value in bars)
+        if has_bar and not row.has_two_lines:  # In a thin lane, the word would take the place of the bar.
+            return
+        ys = [row.label_y, (row.top + row.floor) / 2, row.top + 0.55]
+        has_count = any(since < end and until > start for since, until, _ in lane.list_count_bars())
+        self._add_word(space, start, end, word, ys[::-1] if has_count else ys)
 
     def name_marks(self, space: LaneSpace, lane: Lane, highest: int, named: set[str]) -> None:
         """Name the bars and lines of a lane where there is room, unless they are `named` already, and add to those.
@@ -318,7 +322,8 @@ class LaneChart(TimeChart):
                 named.add(word.text)
 
         # Any other word on the area of a count or on the outline of a state would seem to name that.
-        for start, end, is_at_threshold in lane.list_count_bars() if highest else ():
+        count_bars = lane.list_count_bars() if highest else []
+        for start, end, is_at_threshold in count_bars:
             rect = self.locate_bar(start, end, row.locate(lane.fail_count.get(start), highest), row.floor)
             if rect and is_at_threshold:
                 name(start, end, "plot.at_threshold", self.palette.error, rect.y)

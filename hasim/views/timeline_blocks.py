@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from itertools import groupby, pairwise
 from math import inf
 from typing import Final, NamedTuple
@@ -280,11 +280,10 @@ def build_blocks(
     failures = _find_failures(timeline, since, until)
     ranking = _rank_primitives(timeline, selected)
     states = {node: build_states(timeline, node) for node in timeline.nodes}
-    rows: list[PlacementInterval | BanInterval] = [*timeline.placement, *timeline.bans]
-    used = failures | {(row.resource, row.node) for row in rows if timeline.resolve_end(row.end) >= since}
+    used = failures | _find_used_lanes(timeline, since)
     is_single = len(members) == 1
     steps = _select_steps(timeline, since, until)
-    failed = {service for service in members if any(name in members[service] for name, _ in failures)}
+    failed = {service for service, names in members.items() for name, _ in failures if name in names}
     followers = _find_followers(timeline, members, failed, since, until) if folds else set()
     followers.discard(find_service(timeline, selected))
     # The lanes of a failed service already show every node.
@@ -300,23 +299,47 @@ def build_blocks(
         concerned = unplaced | _find_concerned_nodes(steps, {service, *members[service]})
         unplaced = set()  # The first block has taken them.
         has_every_node = is_single or service in failed or _is_only_service_of_small_cluster(timeline, service)
-        lanes = []
-        for node, state in () if service in followers else states.items():
-            # The other members have a lane only where they failed.
-            names = [name for name in others if (name, node) in failures]
-            if has_every_node or node in concerned or (primitive, node) in used:
-                names.append(primitive)
-            lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
+        visited = {node for name, node in used if name == primitive}
+        nodes = set(states) if has_every_node else concerned | visited
+        lanes = [] if service in followers else _build_lanes(timeline, primitive, others, nodes, failures, states)
 
-        # Among several blocks, a resource without clients has an empty status strip.
-        client = ClientSeries(service, _BLANK, _BLANK)
-        if is_single or service in timeline.services:
-            client = build_client_series(timeline, service)
+        client = _build_strip(timeline, service, is_single=is_single)
         downtime, duplicated = accumulate_downtime(timeline, client)
         all_members = tuple(timeline.list_members(service))
         block = ServiceBlock(service, all_members, primitive, client, downtime, duplicated, tuple(lanes))
         blocks.append(block.crop(since, inf))
     return tuple(blocks)
+
+
+def _build_strip(timeline: Timeline, service: str, *, is_single: bool) -> ClientSeries:
+    """Return the status strip of a block. Among several blocks, that of a resource without clients is empty."""
+    if is_single or service in timeline.services:
+        return build_client_series(timeline, service)
+    return ClientSeries(service, _BLANK, _BLANK)
+
+
+def _find_used_lanes(timeline: Timeline, since: float) -> set[tuple[str, str]]:
+    """Return each resource with the nodes on which it ran or was banned after `since` seconds."""
+    rows: list[PlacementInterval | BanInterval] = [*timeline.placement, *timeline.bans]
+    return {(row.resource, row.node) for row in rows if timeline.resolve_end(row.end) >= since}
+
+
+def _build_lanes(
+    timeline: Timeline,
+    primitive: str,
+    others: Sequence[str],
+    nodes: Collection[str],
+    failures: Collection[tuple[str, str]],
+    states: Mapping[str, StepSeries[str]],
+) -> list[Lane]:
+    """Return the lanes of a primitive on `nodes`, and those of the `others` in its service where they failed."""
+    lanes = []
+    for node, state in states.items():
+        names = [name for name in others if (name, node) in failures]
+        if node in nodes:
+            names.append(primitive)
+        lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
+    return lanes
 
 
 def _find_followers(

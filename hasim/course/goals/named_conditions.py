@@ -310,7 +310,9 @@ def has_simulated_after(session: Session, pattern: str) -> bool:
     has_matched = False
     for step in session.history:
         has_matched = has_matched or bool(re.search(pattern, str(step.input.to_json())))
-        for line, run in iter_commands(step) if has_matched else ():
+        if not has_matched:
+            continue
+        for line, run in iter_commands(step):
             if re.match("crm_simulate|crm .*(ptest|simulate)", line) and not run.status:
                 return True
     return False

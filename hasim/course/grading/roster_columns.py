@@ -56,6 +56,10 @@ def find_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> Roste
     unknown = {index: cells for index, cells in columns.items() if not kinds[index]}
     name = _find_name_by_heading(kinds, unknown) or _find_name_by_content(unknown)
     aliases = [index for index, kind in kinds.items() if kind in ("name", "alias") and index not in name]
+    return RosterColumns(name, tuple(aliases), _find_logins(kinds, unknown, name))
+
+
+def _find_logins(kinds: dict[int, str], unknown: dict[int, Column], name: tuple[int, ...]) -> tuple[int, ...]:
     logins = [index for index, kind in kinds.items() if kind == "login"]
     for index, cells in unknown.items():
         is_moodle_id = index == 0 and has_participant_ids(cells)
@@ -63,7 +67,7 @@ def find_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> Roste
         is_address = all("@" in cell for cell in cells if cell)
         if index not in name and (is_moodle_id or is_address or _has_logins(cells, allow_numbers=not logins)):
             logins.append(index)
-    return RosterColumns(name, tuple(aliases), tuple(sorted(logins)))
+    return tuple(sorted(logins))
 
 
 def _find_name_by_heading(kinds: dict[int, str], unknown: dict[int, Column]) -> tuple[int, ...]:

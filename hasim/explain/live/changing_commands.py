@@ -100,7 +100,8 @@ def list_pattern_words() -> frozenset[str]:
 
 def _match_patterns(words: Sequence[str], program: ProgramRun) -> CommandChange | None:
     """Return the change of the longest pattern that the words start with, exactly or else with one typo."""
-    for allowed_typos in (0, 1) if program.refusal else (0,):
+    max_typos = 1 if program.refusal else 0
+    for allowed_typos in range(max_typos + 1):
         for topic, pattern in _list_patterns():
             verbs = _match_verbs(words, pattern, allowed_typos)
             if verbs is not None:
