@@ -299,7 +299,13 @@ class Task:
         return tuple(inputs)
 
     def evaluate(
-        self, session: Session, answer: str = "", lang: str = "en", *, checkpoint: World | None = None
+        self,
+        session: Session,
+        answer: str = "",
+        lang: str = "en",
+        *,
+        checkpoint: World | None = None,
+        warn: bool = True,
     ) -> ExerciseResult:
         """Evaluate the goals against a session.
 
@@ -316,6 +322,8 @@ class Task:
             The language of the goal descriptions and the hint.
         checkpoint : World, optional
             The lesson's own cluster at the start of a step. Returning a setting to its value there is not harm.
+        warn : bool, default True
+            Whether to look for the warnings of a passed attempt, which can take another replay.
 
         Returns
         -------
@@ -324,7 +332,7 @@ class Task:
         """
         goals = tuple((goal.text.render(lang), goal.examine(session, lang).met) for goal in self.goals)
         if all(met for _, met in goals):
-            return self._review(session, goals, lang, checkpoint)
+            return self._review(session, goals, lang, checkpoint, warn=warn)
         # A known misconception takes precedence over the hints of the unmet goals.
         unmet = self._select_goals(goals, met=False)
         findings = (goal.examine(session, lang) for goal in unmet)
@@ -337,7 +345,7 @@ class Task:
         return ExerciseResult(False, goals, hint=hint, trial=trial)
 
     def _review(
-        self, session: Session, goals: tuple[tuple[str, bool], ...], lang: str, checkpoint: World | None
+        self, session: Session, goals: tuple[tuple[str, bool], ...], lang: str, checkpoint: World | None, *, warn: bool
     ) -> ExerciseResult:
         """Return the result of an attempt that meets the task's own goals."""
         if self.is_step and (stray := describe_stray_copy(session, lang, is_only_copy=True)):
@@ -349,6 +357,8 @@ class Task:
         if not self.is_step and (harm := next(self._find_harm(session), None)):
             goals = (*goals, (translate("harm.goal", lang), False))
             return ExerciseResult(False, goals, hint=harm.describe(lang), trial=harm.trial)
+        if not warn:
+            return ExerciseResult(True, goals)
         return ExerciseResult(True, goals, warnings=(*cautions, *self._list_warnings(session, lang, checkpoint)))
 
     def list_cautions(self, session: Session, lang: str) -> list[str]:

@@ -14,7 +14,7 @@ from hasim.course.activities.factory import TASK_POINTS, Activity, build_activit
 from hasim.course.activities.revisions import read_revisions
 from hasim.course.activities.task import Task
 from hasim.course.errors import ExerciseError
-from hasim.course.exercise import ExerciseResult
+from hasim.course.exercise import ExerciseResult, ExerciseSetup
 from hasim.course.grading.exercise_file import load_exercise_file
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
@@ -41,6 +41,7 @@ from hasim.replay.log.inputs import (
 )
 from hasim.replay.log.steps import Step
 from hasim.session import Session, SessionError
+from hasim.simulator.stack import World
 
 MAX_INPUTS = 5_000
 """The maximum number of inputs. Longer sessions are not replayed."""
@@ -49,6 +50,8 @@ MAX_ADVICE_CHARACTERS = 1_000
 MAX_ACTIONS, MAX_HINTS, MAX_SEED_BITS = 500, 99, 63
 """The limits on what a grade repeats from a submission."""
 _preloaded: dict[tuple[str, int, str], Task] = {}
+_preloaded_starts: list[tuple[ExerciseSetup, World]] = []
+"""The setup and the initial cluster of each of those tasks."""
 
 
 class GradeStatus(StrEnum):
@@ -323,7 +326,7 @@ def _grade_attempt(
     for table in tables:
         variant = exam if table.get("exam") else seed
         activities.append(_get_activity(grade.exercise, table, variant, tools))
-    if not activities[0].setup.is_origin_of(session):
+    if not _has_started_from(session, activities[0].setup):
         # With a known revision and the same version of hasim, nothing excuses a different initial state.
         if grade.revision in revisions and not _has_other_version(grade):
             return mark_ungraded(grade, translate("grade.wrong-initial-state", lang), GradeStatus.REJECTED)
@@ -338,8 +341,14 @@ def preload_activity(name: str, table: Table, seed: int) -> None:
     if isinstance(activity, Task):
         for entry in activity.list_solution(nodes=session.nodes):
             session.apply(entry)
-        activity.evaluate(session)
+        activity.evaluate(session, warn=False)
+        _preloaded_starts.append((activity.setup, session.replay.initial_world))
         _preloaded[name, seed, "crm"] = activity
+
+
+def _has_started_from(session: Session, setup: ExerciseSetup) -> bool:
+    """Return whether `setup` is the origin of a session, without simulating a preloaded setup again."""
+    return (setup, session.replay.initial_world) in _preloaded_starts or setup.is_origin_of(session)
 
 
 def _get_activity(name: str, table: Table, seed: int, tools: str) -> Activity:
@@ -416,7 +425,10 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
     header = session.replay.header
     help_used = header.get(ATTEMPT_KEY, {})
     answer = str(header.get(FIRST_ANSWER_KEY) or header.get("answer", ""))
-    result = exercise.evaluate(session, answer, lang)
+    if isinstance(exercise, Task):
+        result = exercise.evaluate(session, lang=lang, warn=False)  # Warnings change neither points nor feedback.
+    else:
+        result = exercise.evaluate(session, answer, lang)
     grade = replace(
         grade,
         done=bool(result.done),

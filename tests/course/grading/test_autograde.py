@@ -148,3 +148,13 @@ def test_broken_goal_does_not_cancel_met_goal(nodes: list[str], points: int, unm
 def test_grade_repeats_little_of_submission(key: str) -> None:
     header = get_exercise("failover/one-more").setup.create_session("en", "failover/one-more").replay.header
     assert len(repr(grade_session("a", json.dumps(header | {key: "x" * 10_000})))) < 1_000
+
+
+def test_grading_does_not_look_for_warnings(monkeypatch: pytest.MonkeyPatch) -> None:
+    """They cost a quarter of the time, and no output shows them."""
+    monkeypatch.setattr("hasim.course.activities.task.Task._list_warnings", None)
+    task = get_exercise("failover/bring-back")
+    session = task.setup.create_session(name=task.name)
+    for entry in task.list_solution("crm", session.nodes):
+        session.apply(entry)
+    assert grade_session("", session.dumps()).points == 100
