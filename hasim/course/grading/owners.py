@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from unicodedata import normalize
 
 from hasim.course.grading.file_names import is_own_name, match_lms_name, remove_own_names, split_words
 from hasim.course.grading.roster import RosterEntry
@@ -74,7 +76,12 @@ class OwnerIndex:
 def _list_spellings(entry: RosterEntry) -> set[str]:
     """Return the spellings without separators. Either name may come first: "Lee, Ann" gives "leeann" and "annlee"."""
     spellings = set()
+    names = set(entry.names)
     for name in entry.names:
+        # A zip archive from Windows does not declare its encoding, and "Jörg" in cp437 is also valid cp932.
+        with suppress(UnicodeError):
+            names.add(normalize("NFC", name).encode("cp437").decode("cp932"))
+    for name in names:
         words = split_words(name)[:MAX_NAME_WORDS]
         spellings |= {"".join(words[start:] + words[:start]) for start in range(len(words))}
     for login in entry.logins:

@@ -14,6 +14,7 @@ import pytest
 from hasim.cli import main
 from hasim.course import get_exercise
 from hasim.course.grading import submitted_files
+from hasim.course.grading.roster import read_roster
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import LearnerSubmission
 from hasim.course.learner.record import METADATA_KEY, NotebookRecord
@@ -84,6 +85,18 @@ def test_undeclared_encoding_of_entry_names_is_detected(tmp_path: Path, name: st
     data = build_zip({f"{placeholder}_11_assignsubmission_file/a.ipynb": ""})
     (tmp_path / "all.zip").write_bytes(data.replace(placeholder.encode(), name.encode(encoding)))
     assert [submission.learner for submission in find_submissions([str(tmp_path / "all.zip")]).submissions] == [name]
+
+
+@pytest.mark.parametrize("name", ["Jörg Müller", "Renée Roy", "François Roy", "Ann Lee Müller", "Björn Åberg"])
+@pytest.mark.filterwarnings("ignore:the file names in all.zip. read as")
+def test_roster_finds_western_names_in_a_windows_archive(tmp_path: Path, name: str) -> None:
+    placeholder = "#" * len(name)
+    data = build_zip({f"{placeholder}/a.ipynb": NOTEBOOK})
+    (tmp_path / "all.zip").write_bytes(data.replace(placeholder.encode(), name.encode("cp437")))
+    (tmp_path / "roster.csv").write_text(f"name\nAnn Lee\n{name}\n", encoding="utf-8")
+    roster = read_roster(str(tmp_path / "roster.csv")).entries
+    found = find_submissions([str(tmp_path / "all.zip")], roster=roster)
+    assert [len(submission.sessions) for submission in found.submissions] == [0, 1]
 
 
 def test_downloads_of_several_assignments_are_merged(tmp_path: Path) -> None:
