@@ -83,13 +83,29 @@ class LayoutReader:
         candidates = _list_candidates(folder)
         for entry in candidates:
             self._read_learner(entry.path.name, entry, may_be_class=len(candidates) == 1)
+        if len(candidates) == 1:
+            self._report_unclear_folder(candidates[0], candidates)
+        elif wrappers:
+            self._report_unclear_folder(folder, candidates)
+
+    def _report_unclear_folder(self, folder: Entry, learners: Sequence[Entry]) -> None:
+        """Leave the learners' totals unknown if a folder may hold either a class or the work of one learner."""
+        if not folder.is_folder or match_lms_name(folder.path.name):
+            return
+        parts = _list_candidates(folder)
+        names = {remove_suffixes(part.path.name) for part in parts}
+        is_settled = _has_own_names(folder) or any(match_lms_name(part.path.name) for part in parts)
+        if len(names) > 1 and not is_settled and _have_separate_work(parts):
+            for entry in learners:
+                self._get_reader(entry.path.name).report(folder.path.name, "grade.unclear-folder")
 
     def _read_learner_paths(self, paths: Sequence[Path], prefix: Path, suffix: Path) -> None:
         """Read one path per learner, whose name is the part between `prefix` and `suffix`."""
         for path in paths:
             name = "/".join(path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)])
             self._get_reader(name).submission.is_workspace = LESSONS_FOLDER in suffix.parts
-            self._read_learner(name, DiskEntry(find_inner_link(path, suffix) or path, self._excluded))
+            entry = DiskEntry(find_inner_link(path, suffix) or path, self._excluded)
+            self._read_learner(name, entry, may_be_class=True)
         if suffix.parts:  # An account without a lesson folder also gets a row.
             for entry in _list_candidates(DiskEntry(prefix, self._excluded)):
                 if entry.is_folder and not _list_candidates(DiskEntry(entry.path / suffix)):
@@ -164,13 +180,29 @@ def _fits_one_learner(entries: Sequence[Entry]) -> bool:
     seen: set[str] = set()
     for entry in entries:
         if get_file_kind(entry.path.name) != SESSION_SUFFIX:
-            reader = SubmissionReader(LearnerSubmission(""), "en")
-            entry.read(reader)
-            exercises = {name for session in reader.finish().sessions if (name := read_exercise_name(session.text))}
+            exercises = _list_exercises(entry)
             if seen & exercises:
                 return False
             seen |= exercises
     return True
+
+
+def _have_separate_work(entries: Sequence[Entry]) -> bool:
+    """Return whether several entries have work, and no two have the same exercise."""
+    seen: set[str] = set()
+    count = 0
+    for exercises in filter(None, map(_list_exercises, entries)):
+        if seen & exercises:
+            return False
+        seen |= exercises
+        count += 1
+    return count > 1
+
+
+def _list_exercises(entry: Entry) -> set[str]:
+    reader = SubmissionReader(LearnerSubmission(""), "en")
+    entry.read(reader)
+    return {name for session in reader.finish().sessions if (name := read_exercise_name(session.text))}
 
 
 def _has_lms_names(root: Entry) -> bool:

@@ -197,6 +197,10 @@ def test_without_a_roster_each_learner_has_a_row_with_the_true_total(
             total for learner in present if (total := format_true_total(learner, assignment))
         ]
         return
+    tasks = [task for learner in present for task in learner.points]
+    if layout == "folder" and wrappers and len(set(tasks)) == len(tasks):  # These may be one learner's subfolders.
+        assert (status, {row["total"] for row in rows}) == (2, {""})
+        return
     label = {"canvas": "{squeezed}", "pattern": "{login}"}.get(layout, "{name}")
     expected = {learner.fill(label): format_true_total(learner, assignment) for learner in present}
     assert (status, {row["learner"]: row["total"] for row in rows}) == (0, expected)
