@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -50,7 +50,11 @@ class SessionGrader:
         The other workers can cause a timeout or a crash, so such a session is retried after they have finished.
         """
         results: dict[int, dict[SubmittedSession, SessionGrade]] = {}
-        pool = ThreadPoolExecutor(min(_count_cpus(), MAX_WORKERS))
+        worker_count = min(_count_cpus(), MAX_WORKERS)
+        texts = {session.text for submission in submissions for session in submission.sessions}
+        counts = Counter(map(read_exercise_name, texts))
+        self._workers.common_tasks = {name for name, count in counts.items() if name and count > worker_count}
+        pool = ThreadPoolExecutor(worker_count)
         canceled = Event()
         try:
             # First, grade in parallel, and keep the results of the learners without an aborted session.

@@ -13,7 +13,6 @@ import multiprocessing
 import signal
 import subprocess
 import sys
-from collections import Counter
 from contextlib import suppress
 from dataclasses import asdict, replace
 from importlib import import_module
@@ -55,6 +54,8 @@ class WorkerPool:
     """The workers for one grading run. Each thread that calls `grade` gets one, and `close` ends them."""
 
     def __init__(self, options: GradingOptions) -> None:
+        self.common_tasks: set[str] = set()
+        """The tasks that a worker loads before the first attempt. For a few attempts, that would only add work."""
         self._options = options
         self._idle: SimpleQueue[subprocess.Popen[bytes]] = SimpleQueue()
 
@@ -67,7 +68,8 @@ class WorkerPool:
             return create_aborted_grade(translate("grade.error", lang, reason=error.strerror or error))
         assert worker.stdin is not None
         assert worker.stdout is not None
-        request = [read_exercise_name(text) or "", text, self._options.seconds * TIMEOUT_FACTOR]
+        name = read_exercise_name(text) or ""
+        request = [name, name in self.common_tasks, text, self._options.seconds * TIMEOUT_FACTOR]
         try:
             worker.stdin.write(json.dumps(request).encode() + b"\n")
             worker.stdin.flush()
@@ -128,17 +130,16 @@ def serve(options_json: str) -> None:
         for path, lesson in zip(options.exercise_files, own_lessons, strict=True)
         for name in list_graded_ids(lesson)
     }
-    counts: Counter[str] = Counter()
+    seen: set[str] = set()
     preloaded_count = 0
     modules: list[str] = []
     for line in sys.stdin.buffer:
-        name, text, timeout = json.loads(line)
+        name, is_common, text, timeout = json.loads(line)
         if CAN_FORK:
             for module in modules:  # hasim imports much on first use, and the next child should not have to.
                 import_module(module)
-            counts[name] += 1
-            # For a single attempt, loading the task would only add work.
-            if counts[name] == 2 and preloaded_count < MAX_PRELOADED_TASKS:
+            if is_common and name not in seen and preloaded_count < MAX_PRELOADED_TASKS:
+                seen.add(name)
                 table = find_newest_table(own_lessons, name)
                 if table and "ask" not in table:  # A question has no reference clusters.
                     preloaded_count += 1

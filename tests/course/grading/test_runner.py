@@ -113,10 +113,11 @@ def test_preloaded_task_gives_the_grades_of_a_new_process() -> None:
     harmful = {"at": "node1", "run": "crm configure property maintenance-mode=true"}
     texts = [dump_session(*inputs) for inputs in (list_solution(NAME), [*list_solution(NAME), harmful], [])]
     pool = workers.WorkerPool(GradingOptions())
-    grades = [pool.grade(text) for text in (texts[-1], *texts)]
+    pool.common_tasks = {NAME}
+    grades = [pool.grade(text) for text in texts]
     pool.close()
-    assert grades[1:] == [grade_session("", text) for text in texts]
-    assert [grade.done for grade in grades] == [False, True, False, False]
+    assert grades == [grade_session("", text) for text in texts]
+    assert [grade.done for grade in grades] == [True, False, False]
 
 
 def test_session_without_exercise_is_listed(tmp_path: Path) -> None:
