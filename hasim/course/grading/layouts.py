@@ -104,8 +104,8 @@ class LayoutReader:
         for path in paths:
             name = "/".join(path.parts[len(prefix.parts) : len(path.parts) - len(suffix.parts)])
             self._get_reader(name).submission.is_workspace = LESSONS_FOLDER in suffix.parts
-            entry = DiskEntry(find_inner_link(path, suffix) or path, self._excluded)
-            self._read_learner(name, entry, may_be_class=True)
+            own = DiskEntry(find_inner_link(path, suffix) or path, self._excluded)
+            self._read_learner(name, own, may_be_class=True)
         if suffix.parts:  # An account without a lesson folder also gets a row.
             for entry in _list_candidates(DiskEntry(prefix, self._excluded)):
                 if entry.is_folder and not _list_candidates(DiskEntry(entry.path / suffix)):
