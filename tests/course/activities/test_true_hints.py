@@ -54,6 +54,31 @@ def test_start_by_hand_does_not_pass_a_step(lang: str) -> None:
 
 
 @pytest.mark.exhaustive
+def test_stopped_resource_for_the_same_unit_is_no_stray_copy() -> None:
+    answer = [
+        "pcs resource create mail systemd:mailer --disabled",
+        "pcs resource create mailer systemd:mailer --group web",
+    ]
+    assert play(load_task("resources/create-mailer"), answer).check()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("standard", ["systemd", "service"])
+def test_stray_unit_can_be_stopped_as_the_hint_says(standard: str) -> None:
+    answer = [f"pcs resource create mailer {standard}:mailer --group web --disabled", "systemctl start mailer"]
+    attempt = play(load_task("resources/create-mailer"), answer)
+    _, command, _ = attempt.exercise.evaluate(attempt.session).hint.split("`")
+    assert attempt.session.run("node1", command).exit == 0
+    assert not attempt.session.running()["mailer"]
+
+
+@pytest.mark.exhaustive
+def test_unmanaged_resource_may_be_started_by_hand() -> None:
+    result = play(load_task("maintenance/unmanage"), ["crm resource refresh httpd", "httpd -k start"]).check()
+    assert "maintenance-mode is true" in result.hint
+
+
+@pytest.mark.exhaustive
 def test_stray_copy_in_an_incident_is_named_and_can_be_stopped() -> None:
     attempt = play(load_task("incidents/not-installed"), {"at": "all", "run": "systemctl start httpd"})
     assert not attempt.check().goals[1][1]
@@ -72,6 +97,7 @@ def test_stray_copy_in_an_incident_is_named_and_can_be_stopped() -> None:
     [
         ("ssh node2 sudo crm_verify -L | cat", True),
         ("crm conf verify", True),
+        ("echo verify | sudo crm configure", True),
         ("crm_verify --help", False),
         ("echo crm_verify", False),
         ("crm_verify -x missing.xml; true", False),
