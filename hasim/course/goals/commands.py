@@ -21,7 +21,7 @@ class Command(NamedTuple):
 
 
 def iter_commands(step: Step) -> Iterator[Command]:
-    """Yield the programs of a step, and each line that was entered at the prompt of crm. Help is not a command."""
+    """Yield the programs of a step, and each line that crm read from its prompt or its input. Help is not a command."""
     action = step.input.action
     replies = action.typed or () if isinstance(action, RunAction) else ()
     for run in step.programs:
@@ -29,7 +29,7 @@ def iter_commands(step: Step) -> Iterator[Command]:
             continue
         variants = [run.arguments]
         if run.name == "crm":
-            for reply in replies:
+            for reply in (*replies, *run.script.splitlines()):
                 words = tuple(str(reply).split())
                 # An earlier line may have entered the level "configure".
                 variants += [(*run.arguments, *words), ("configure", *words)]

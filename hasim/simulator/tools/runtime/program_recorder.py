@@ -99,6 +99,7 @@ class _OpenRun(RunningCommand):
         self.run = replace(
             self.run,
             cib_file=values.get("CIB_file", exported),
+            script=streams.stdin.peek() if self.run.name == "crm" else "",
             redirection=streams.redirection or self.run.redirection,
             is_piped=streams.stdin.is_pipe or self.run.is_piped,
             is_substituted=state.is_substitution,

@@ -53,6 +53,8 @@ class ProgramRun:
         The primitives that it took down without the cluster's knowledge, each with its node.
     cib_file : str
         The value of ``CIB_file`` in its environment.
+    script : str
+        For crm, the commands on its standard input.
     redirection : tuple of str
         The operator and the file, such as ``(">>", "/etc/hosts")``, if its standard output went to a file.
     is_piped : bool
@@ -79,6 +81,7 @@ class ProgramRun:
     signals: tuple[SentSignal, ...] = ()
     victims: tuple[tuple[str, str], ...] = ()
     cib_file: str = ""
+    script: str = ""
     redirection: tuple[str, ...] = ()
     is_piped: bool = False
     is_substituted: bool = False
