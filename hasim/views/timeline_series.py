@@ -266,21 +266,25 @@ def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
     parts = configuration.resources[service].parts if service in configuration.resources else ()
     # An IP address alone serves nobody, so it has its own status.
     is_only_address = {part.kind for part in parts} == {ServicePartKind.ADDRESS}
-    up_status = "address" if is_only_address else "served"
+    status = _build_statuses(timeline, service, "address" if is_only_address else "served")
+    reason = _build_reasons(timeline, service)
+    if service == WEBSITE:
+        # The total is that of `Session.downtime`, so the strip must show all that counts there, whatever the client
+        # sees: a second copy, and an outage from before the website had an address.
+        own_status = _build_statuses(timeline, configuration.website, up_status="")
+        own_reason = _build_reasons(timeline, configuration.website)
+        status = status.combine(own_status, lambda seen, own: seen or own)
+        reason = reason.combine(own_reason, lambda seen, own: own if own == MULTIPLE_ACTIVE else seen)
+    return ClientSeries(service, status, reason)
+
+
+def _build_statuses(timeline: Timeline, service: str, up_status: str) -> StepSeries[str]:
     statuses = []
     for span in timeline.spans.get(service, ()):
         status = up_status if span.nodes else "down"
         end = None if span.is_current else span.end / 1000
         statuses.append((status, span.start / 1000, end))
-    reason = _build_reasons(timeline, service)
-    if service == WEBSITE:  # Whatever the client sees, a second copy counts as it does in `Session.downtime`.
-        own_reason = _build_reasons(timeline, configuration.website)
-        reason = reason.combine(own_reason, lambda seen, own: own if own == MULTIPLE_ACTIVE else seen)
-    return ClientSeries(
-        service=service,
-        status=StepSeries.from_intervals(statuses, timeline.start, default=""),
-        reason=reason,
-    )
+    return StepSeries.from_intervals(statuses, timeline.start, default="")
 
 
 def _build_reasons(timeline: Timeline, service: str) -> StepSeries[str]:

@@ -12,6 +12,7 @@ from hasim.replay.history.timeline import WEBSITE
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.views.alt_text import describe_history
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.timeline_blocks import accumulate_downtime
 from hasim.views.timeline_series import build_client_series, select_primitives
 
 pytestmark = pytest.mark.slow
@@ -175,3 +176,20 @@ def test_website_does_not_take_address_of_database(tie: str) -> None:
     client = build_cluster_view(session).client
     assert client is not None
     assert client.address == SITE_ADDRESS
+
+
+@pytest.mark.parametrize("has_address", [False, True])
+def test_strip_shows_each_outage_of_its_total(has_address: bool) -> None:
+    """An outage from before the website had an address stays in the total, and so in the strip."""
+    session = create_session(["httpd"])
+    session.kill("httpd")
+    if has_address:
+        session.run("node1", f"crm configure primitive vip {AGENTS['vip']}")
+        session.run("node1", "crm configure colocation with-httpd inf: vip httpd")
+        session.settle()
+    timeline = session.replay.timeline()
+    client = build_client_series(timeline, "httpd")
+    total, _ = accumulate_downtime(timeline, client)
+    assert (client.service == WEBSITE) == has_address
+    assert total.current > 5
+    assert sum(outage.seconds for outage in client.split_outages(timeline.start)) == pytest.approx(total.current)
