@@ -91,3 +91,4 @@ def test_takedown_names_its_command_and_signal():
     (record,) = (record for record in session.records() if record.kind == "takedown")
     assert (record.resource, record.node, record.command, record.signal) == ("httpd", "node1", "pkill", TERM)
     assert record.time == 3200
+    assert record.text == "httpd on node1 was taken down by the pkill command"

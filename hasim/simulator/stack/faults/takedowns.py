@@ -46,7 +46,7 @@ class TakedownWatch:
                         self._record(part.id, node, *describe_program())
 
     def _record(self, resource: str, node: str, command: str, signal: int | None) -> None:
-        text = f"{resource} on {node} was taken down by {command}"
+        text = f"{resource} on {node} was taken down by the {command} command"
         self._sim.record(TakedownRecord(self._sim.time, node, text, resource, command, signal))
 
     def _has_kill_record(self, node: str) -> bool:
