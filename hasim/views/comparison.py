@@ -9,6 +9,7 @@ from itertools import product
 from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
+from hasim.core.cib.secrets import mask_text
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
@@ -74,9 +75,9 @@ def format_setting(change: SettingChange, lang: str) -> str:
 
 
 def format_change(change: SettingChange, lang: str) -> str:
-    """Return a label such as "Migration threshold: 1", or the line of a command."""
+    """Return a label such as "Migration threshold: 1", or the line of a command without its passwords."""
     if change.name == COMMAND:
-        return truncate(change.value, _MAX_COMMAND_CHARACTERS)
+        return truncate(mask_text(change.value), _MAX_COMMAND_CHARACTERS)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
@@ -104,7 +105,8 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
             translate("what_if.joined_side", lang, nodes=format_list(added, lang), node=node, count=len(added))
         )
     for change, command in builder.overrides.items():
-        notes.append(translate("what_if.enforced", lang, command=command, change=format_change(change, lang)))
+        label = format_change(change, lang)
+        notes.append(translate("what_if.enforced", lang, command=mask_text(command), change=label))
     actions = [each.action for each in builder.actions]
     skipped_by_reason = defaultdict(list)
     for action, reason in builder.skipped:

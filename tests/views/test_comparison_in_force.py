@@ -15,6 +15,7 @@ from hasim.i18n import split_sentences, translate
 from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.setting_changes import SettingChange
 from hasim.replay.sandbox import hide_history
+from hasim.views.expected_downtime import format_values
 from tests.support import generate_seeds
 from tests.support.stories import agree, make_story, measure, play
 
@@ -226,3 +227,31 @@ def test_change_does_not_prolong_the_outage_with_which_a_demo_begins() -> None:
     comparison = play_demo("17-watchdog").what_if(no_quorum_policy="freeze")
     before, after = (run.downtime("db")["seconds"][0] for run in (comparison.original, comparison.alternative))
     assert after == pytest.approx(before, abs=0.2)
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["echo hunter22 | passwd --stdin hacluster", "crm resource param web set password hunter22"],
+)
+def test_comparison_does_not_repeat_passwords(command: str) -> None:
+    cluster = Cluster(2)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    assert "hunter22" not in str(cluster.what_if(command=command))
+    assert "hunter22" not in format_values({"command": command}, "en")
+
+
+def test_note_about_overridden_command_has_no_password() -> None:
+    cluster = Cluster(2)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    cluster.run("node1", "crm resource param web set passwd hunter22")
+    (note,) = cluster.what_if(command="crm resource param web set passwd hunter33").notes
+    assert "passwd" in note
+    assert "hunter" not in note
+
+
+def test_error_of_failed_command_has_no_password() -> None:
+    with pytest.raises(ValueError, match="bogus") as caught:
+        Session("tutorial").what_if(command="pcs stonith create f fence_ipmilan passwd=hunter22 bogus=1")
+    assert "hunter22" not in str(caught.value)

@@ -217,6 +217,12 @@ def mask_text(text: str) -> str:
     return replace_spans(text, find_secrets(text), lambda _: MASK)
 
 
+def mask_output(text: str, line: str) -> str:
+    """Return output without the secrets of the command line. Other text only looks like a secret."""
+    secrets = {line[start:end] for start, end in find_secrets(line)}
+    return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
+
+
 def is_masked(value: str) -> bool:
     """Return whether a value is a placeholder for a secret."""
     return _MASKED.fullmatch(value) is not None

@@ -8,7 +8,7 @@ from functools import partial
 from itertools import product
 
 from hasim.core.cib import Cib, write_xml_line
-from hasim.core.cib.secrets import MASK, find_secrets, mask_text, replace_spans
+from hasim.core.cib.secrets import mask_output, mask_text
 from hasim.explain import categories
 from hasim.explain.cause import Cause
 from hasim.explain.causes.membership import diagnose_hosts, diagnose_node, diagnose_peer_pcsd
@@ -216,12 +216,6 @@ def _list_remedies(command: Attempt, line: str, obstacle: Cause | None, lang: st
     return []
 
 
-def _mask_output(text: str, line: str) -> str:
-    """Return output without the secrets of the command line. Other text only looks like a secret."""
-    secrets = {line[start:end] for start, end in find_secrets(line)}
-    return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
-
-
 def _split_output(text: str) -> list[str]:
     """Return the lines that are not blank, without crmsh's color codes and repeated spaces."""
     plain = re.sub(r"\x1b\[[\d;]*m", "", text)
@@ -252,7 +246,7 @@ def _select_error_lines(command: Attempt, lang: str) -> list[str]:
 def _summarize_error(command: Attempt, lang: str) -> str:
     """Return at most two lines of a refused command's output, without its secrets."""
     shown = list(dict.fromkeys(_select_error_lines(command, lang)))[:2]
-    summary = "; ".join(_mask_output(line, command.line).rstrip(".。") for line in shown)
+    summary = "; ".join(mask_output(line, command.line).rstrip(".。") for line in shown)
     return truncate(summary, MAX_ERROR_LENGTH).replace("…", " […]")
 
 

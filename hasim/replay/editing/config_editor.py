@@ -8,6 +8,7 @@ from typing import Any
 
 from hasim.core import configuration
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.secrets import mask_output, mask_text
 from hasim.core.errors import SessionError, VerbError
 from hasim.core.settings import (
     SettingSpec,
@@ -116,8 +117,8 @@ class ConfigEditor:
         result = self._record({"at": node, "run": command}).result
         if result.exit:
             session.replay.seek(len(session.history) - 1)
-            output = (result.stderr or result.stdout).strip()
-            fields = {"command": command, "node": node, "status": result.exit, "output": output}
+            output = mask_output((result.stderr or result.stdout).strip(), command)
+            fields = {"command": mask_text(command), "node": node, "status": result.exit, "output": output}
             raise VerbError(translate("session.command_failed", session.lang, **fields), output)
 
     def _record(self, data: Mapping[str, Any]) -> Step:
