@@ -29,7 +29,7 @@ from hasim.course.lessons.cell_kinds import METADATA_KEY, CellMetadata, classify
 from hasim.course.lessons.compiled import LESSONS, Edition
 from hasim.course.lessons.navigation import INDEX_NOTEBOOK, recommend_lesson
 from hasim.course.lessons.notebooks import detect_system_language, get_learner_folder
-from hasim.course.lessons.saved_lessons import NOTEBOOK_PATTERN, read_saved_lessons
+from hasim.course.lessons.saved_lessons import NOTEBOOK_PATTERN, find_latest_coursework, read_saved_lessons
 from hasim.course.lessons.shared_session import SHARED_FOLDER, format_session_cell
 from hasim.host_files import read_allowed_mode, read_bytes, restrict_mode, write_bytes, write_text
 from hasim.i18n import translate
@@ -119,8 +119,8 @@ def run(args: Namespace) -> ExitStatus:
 def _find_work(folder: Path, lesson: str, lang: str | None, tools: str | None) -> tuple[Edition, Path] | None:
     """Return the edition and the notebook in which to continue a lesson, or None if the learner has no work yet.
 
-    `lang` and `tools` restrict the editions. Without `lesson`, it is the lesson in progress, or the course index after
-    the last one. A lesson that has not been started opens in the edition that was used last.
+    `lang` and `tools` restrict the editions. Without `lesson`, it is the lesson or exam that was worked on last.
+    After a finished lesson, it is the next one or the course index. A new lesson opens in the edition used last.
     """
     paths = [*folder.glob(NOTEBOOK_PATTERN), *folder.glob(f"[!.]*/{NOTEBOOK_PATTERN}")]
     started = [
@@ -130,8 +130,11 @@ def _find_work(folder: Path, lesson: str, lang: str | None, tools: str | None) -
     ]
     if not started:
         return None
-    edition = ([saved for saved in started if saved.done_keys] or started)[-1].edition
-    if not lesson:
+    latest = find_latest_coursework(started)
+    edition = (latest or started[-1]).edition
+    if not lesson and latest and not latest.is_finished:
+        lesson = latest.name
+    elif not lesson:
         started = [saved for saved in started if saved.edition == edition]
         following = recommend_lesson(LESSONS, [key for saved in started for key in saved.done_keys])
         lesson = following.name if following else Path(INDEX_NOTEBOOK).stem

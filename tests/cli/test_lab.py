@@ -105,6 +105,30 @@ def test_lab_opens_the_lesson_in_progress(
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("last", "options", "expected"),
+    [
+        ("ja-pcs/23-exam", "", "ja-pcs/23-exam"),
+        ("ja-pcs/05-scores-and-constraints", "", "ja-pcs/05-scores-and-constraints"),
+        ("ja-pcs/05-scores-and-constraints", "7", "ja-pcs/07-quorum"),
+        ("ja/27-demo", "", "en/01-failover"),
+    ],
+)
+def test_work_without_a_finished_card_is_continued(
+    opened: list[tuple[Path, str]], tmp_path: Path, last: str, options: str, expected: str
+) -> None:
+    folder = tmp_path / "mine"
+    notebooks.copy_lessons(folder)
+    finish_cards(folder / "en", 1, FIRST_CARD)
+    notebook = json.loads((folder / f"{last}.ipynb").read_bytes())
+    record = NotebookRecord({"board": Session("bare").dumps()}, changed_at=next(_days) * 86_400)
+    notebook["metadata"]["hasim_record"] = record.to_json()
+    (folder / f"{last}.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
+    assert main(["lab", *options.split()]) == 0
+    assert opened == [(folder, f"{expected}.ipynb")]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"\0" * 900, b"[" * 100_000], ids=["null bytes", "nested"])
 def test_damaged_progress_is_passed_over(opened: list[tuple[Path, str]], tmp_path: Path, content: bytes) -> None:
     folder = tmp_path / "mine"

@@ -210,6 +210,7 @@ LESSONS: Final = tuple(lesson for lesson in _NOTEBOOKS if lesson.minutes)
 """The lessons of the course, in order."""
 GUIDED_NOTEBOOKS: Final = tuple(lesson for lesson in _NOTEBOOKS if lesson.minutes or lesson.setups)
 """The lessons and the workshop, which runs like a lesson but is not part of the course's sequence."""
+EXAM: Final = next(lesson for lesson in _NOTEBOOKS if lesson.name == "23-exam")
 
 
 def get_lesson(number: int) -> Lesson:

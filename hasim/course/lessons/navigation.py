@@ -8,12 +8,12 @@ from pathlib import PurePosixPath
 from typing import Final
 from urllib.parse import quote
 
-from hasim.course.lessons.compiled import GUIDED_NOTEBOOKS, Lesson
+from hasim.course.lessons.compiled import EXAM, GUIDED_NOTEBOOKS, Lesson
 from hasim.course.lessons.progress import count_progress, list_cards
 from hasim.i18n import translate
 
 INDEX_NOTEBOOK: Final = "00-index.ipynb"
-EXAM_NOTEBOOK: Final = "23-exam.ipynb"
+EXAM_NOTEBOOK: Final = f"{EXAM.name}.ipynb"
 
 
 def format_title(lesson: Lesson, lang: str) -> str:
@@ -52,12 +52,17 @@ def format_next_steps(course: Sequence[Lesson], lesson: Lesson, lang: str) -> st
 
 
 def format_index(
-    course: Sequence[Lesson], lang: str, done_keys: Sequence[str] | None = None, files: Mapping[str, str] | None = None
+    course: Sequence[Lesson],
+    lang: str,
+    done_keys: Sequence[str] | None = None,
+    files: Mapping[str, str] | None = None,
+    unfinished: tuple[Lesson, str] | None = None,
 ) -> str:
     """Return a Continue button and the table of lessons.
 
     `done_keys` has the record keys of the finished cards, oldest first. With None, the table shows no progress.
     `files` has the relative path of the learner's notebook, by lesson name, if it has another name or folder.
+    `unfinished` has the lesson or exam that the learner has left halfway, and the relative path of its notebook.
     """
     files = files or {}
     columns = ["lesson", "path", "duration", "prerequisite"]
@@ -76,9 +81,13 @@ def format_index(
         rows.append(row)
     table = "\n".join(f"| {' | '.join(row)} |" for row in rows)
     following = recommend_lesson(course, done_keys or ())
+    if unfinished:
+        following, path = unfinished
+        files = {following.name: path}
     if following is None:
         return table
-    label = translate("course.continue" if done_keys else "course.start", lang, lesson=format_title(following, lang))
+    key = "course.continue" if done_keys or unfinished else "course.start"
+    label = translate(key, lang, lesson=format_title(following, lang))
     return f"[{label}]({_format_url(following, files)})\n\n{table}"
 
 

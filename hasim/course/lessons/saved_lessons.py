@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from hasim.course.learner.copies import parse_copy
 from hasim.course.learner.record import DONE_PREFIX, NotebookRecord, find_record_data
-from hasim.course.lessons.compiled import Edition
+from hasim.course.lessons.compiled import EXAM, GUIDED_NOTEBOOKS, Edition, Lesson
 from hasim.course.lessons.notebooks import parse_edition, read_lesson_name
+from hasim.course.lessons.progress import list_cards
 from hasim.host_files import read_bytes
 
 NOTEBOOK_PATTERN = "[!.]*.ipynb"
+COURSEWORK: Final[dict[str, Lesson]] = {lesson.name: lesson for lesson in (*GUIDED_NOTEBOOKS, EXAM)}
+"""The notebooks that a learner returns to, by name. A visit to another one, such as a demo, leaves the place as is."""
 
 
 class SavedLesson(NamedTuple):
@@ -36,6 +39,14 @@ class SavedLesson(NamedTuple):
         """The record keys of its finished cards."""
         return list(self.record.select(DONE_PREFIX).answers)
 
+    @property
+    def is_finished(self) -> bool:
+        """Whether it is a lesson whose last card is done. The exam has no last card: its tasks have no order."""
+        if self.name == EXAM.name or self.name not in COURSEWORK:
+            return False
+        *_, last_key = list_cards(COURSEWORK[self.name]).values()
+        return last_key in self.record.answers
+
 
 def read_saved_lessons(paths: Iterable[Path]) -> list[SavedLesson]:
     """Return the lessons among some notebooks: first the blank ones, and then the others with the latest work last."""
@@ -48,6 +59,11 @@ def read_saved_lessons(paths: Iterable[Path]) -> list[SavedLesson]:
             if edition := parse_edition(name.parent.name):
                 lessons.append(SavedLesson(path, name.name, edition, record, record.changed_at or path.stat().st_mtime))
     return sorted(lessons, key=lambda lesson: (lesson.has_work, lesson.changed_at))
+
+
+def find_latest_coursework(lessons: Sequence[SavedLesson]) -> SavedLesson | None:
+    """Return the lesson or exam that was worked on last, given the result of `read_saved_lessons`."""
+    return next((saved for saved in reversed(lessons) if saved.has_work and saved.name in COURSEWORK), None)
 
 
 def list_renamed(folder: Path, names: Iterable[str]) -> list[Path]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 from itertools import product
 from pathlib import Path
 
-from hasim.course.lessons.compiled import LESSONS, Edition, load_builtin
+from hasim.course.learner.record import RECORD_SUFFIX
+from hasim.course.lessons.compiled import LESSONS, Edition, Lesson, load_builtin
 from hasim.course.lessons.navigation import format_index
 from hasim.course.lessons.notebooks import language, parse_edition
-from hasim.course.lessons.saved_lessons import list_renamed, read_saved_lessons
+from hasim.course.lessons.saved_lessons import COURSEWORK, find_latest_coursework, list_renamed, read_saved_lessons
 from hasim.host_files import HIDDEN_FOLDER
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
@@ -44,7 +45,33 @@ def show_progress(*, lang: str | None = None) -> None:
     if not done_keys:
         done_keys, elsewhere = _read_other_edition(folder)
         files = elsewhere | files
-    display_markdown(format_index(LESSONS, lang, done_keys, files))
+    display_markdown(format_index(LESSONS, lang, done_keys, files, _find_unfinished(folder, autosave_folder)))
+
+
+def _find_unfinished(folder: Path, autosave_folder: Path) -> tuple[Lesson, str] | None:
+    """Return the lesson or exam that was worked on last, and its relative path, unless it is finished."""
+    latest = find_latest_coursework(read_saved_lessons(_list_used(folder, autosave_folder)))
+    if latest is None:
+        paths = [path for other in _list_other_editions(folder) for path in _list_used(other, other / HIDDEN_FOLDER)]
+        latest = find_latest_coursework(read_saved_lessons(paths))
+    if latest is None or latest.is_finished:
+        return None
+    prefix = "" if latest.path.parent == folder else f"../{latest.path.parent.name}/"
+    return COURSEWORK[latest.name], prefix + latest.path.name
+
+
+def _list_used(folder: Path, autosave_folder: Path) -> list[Path]:
+    """List the notebooks that were renamed or have an autosave. A browser's file system is too slow to read all."""
+    saved_names = {path.name.partition(".")[0] for path in autosave_folder.glob(f"*{RECORD_SUFFIX}")}
+    return list_renamed(folder, load_builtin().keys() - saved_names)
+
+
+def _list_other_editions(folder: Path) -> list[Path]:
+    """List the folders of the other editions, or none if this is not the folder of an edition."""
+    if parse_edition(folder.name) is None:
+        return []
+    folders = [folder.with_name(str(Edition(*parts))) for parts in product(LANGUAGES, (CRM, PCS))]
+    return [other for other in folders if other != folder]
 
 
 def _add_renamed(folder: Path, done_keys: list[str]) -> tuple[list[str], dict[str, str]]:
@@ -61,10 +88,10 @@ def _add_renamed(folder: Path, done_keys: list[str]) -> tuple[list[str], dict[st
 
 def _read_other_edition(folder: Path) -> tuple[list[str], dict[str, str]]:
     """Return the finished cards of the neighboring edition that has the most, and the paths of its notebooks."""
-    if parse_edition(folder.name) is None:
+    others = _list_other_editions(folder)
+    if not others:
         return [], {}
-    others = [folder.with_name(str(Edition(*parts))) for parts in product(LANGUAGES, (CRM, PCS))]
-    found = {other: _add_renamed(other, read_done_keys(other / HIDDEN_FOLDER)) for other in others if other != folder}
+    found = {other: _add_renamed(other, read_done_keys(other / HIDDEN_FOLDER)) for other in others}
     other = max(found, key=lambda other: len(found[other][0]))
     done_keys, files = found[other]
     if not done_keys:

@@ -160,6 +160,41 @@ def test_index_links_to_the_work_under_any_name_and_in_any_edition(
     assert f"]({url})" in row
 
 
+@pytest.mark.parametrize(
+    ("edition", "name", "answers", "url"),
+    [
+        ("en", "07-quorum", ["predict:07-quorum:split"], "07-quorum"),
+        ("en", "23-exam", ["number"], "23-exam"),
+        ("ja-pcs", "23-exam", ["number"], "../ja-pcs/23-exam"),
+        ("en", "25-short-test", ["number"], "01-failover"),
+        ("en", "02-status-and-logs", finish(2), "03-cluster-setup"),
+    ],
+)
+def test_index_continues_the_last_work_even_without_a_finished_card(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    edition: str,
+    name: str,
+    answers: list[str],
+    url: str,
+) -> None:
+    for folder in {"en", edition}:
+        (tmp_path / folder / ".hasim").mkdir(parents=True)
+    for time, (stem, keys) in enumerate([("01-failover", finish(1)[:1]), (name, answers)], 1):
+        record = NotebookRecord(answers=dict.fromkeys(keys, True), changed_at=time).to_json()
+        notebook = json.loads((find_lessons_folder() / edition / f"{stem}.ipynb").read_bytes())
+        notebook["metadata"]["hasim_record"] = record
+        (tmp_path / edition / f"{stem}.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
+        journal = tmp_path / edition / ".hasim" / f"{stem}.kernel{RECORD_SUFFIX}"
+        journal.write_text(json.dumps(record), encoding="utf-8")
+        os.utime(journal, (time, time))
+    monkeypatch.chdir(tmp_path / "en")
+    monkeypatch.setenv("HASIM_AUTOSAVE", "on")
+    show_progress(lang="en")
+    assert LINK.findall(literal_eval(capsys.readouterr().out)["text/plain"])[0] == url
+
+
 def test_start_lesson_rejects_invalid_number() -> None:
     with pytest.raises(ValueError, match="Give a number from 1 to"):
         start_lesson(0)
