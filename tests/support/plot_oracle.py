@@ -68,7 +68,8 @@ def assert_plots_match(session: Session) -> None:
     assert plotted == expected, (plotted, expected, session.dumps()[-1500:])
     running = {f"{resource}@{node}" for resource, nodes in session.running().items() for node in nodes}
     lanes = {lane for lane, role in read_lanes(timeline, "role").items() if role != "workers"}
-    shown = {block.primitive for block in build_blocks(session.replay.timeline())}
+    # A service that only followed one that failed has just its strip.
+    shown = {block.primitive for block in build_blocks(session.replay.timeline()) if block.lanes}
     assert {each for each in running if each.partition("@")[0] in shown} <= lanes <= running, session.dumps()[-1500:]
 
     gids = [str(artist.get_gid()) for artist in session.plot.placement(placement).get_children()]
