@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.value_parsing import parse_boolean
 
 _RECORDED_PROPERTIES: Final = {
     "cluster-infrastructure",
@@ -13,21 +14,28 @@ _RECORDED_PROPERTIES: Final = {
     "have-watchdog",
     "last-lrm-refresh",
 }
+# To end these modes, crmsh writes the default value, whereas pcs removes the option.
+_MODE_DEFAULTS: Final = {"is-managed": True, "maintenance": False, "maintenance-mode": False}
 
 NormalizedElement = tuple[str, frozenset[tuple[str, str]], frozenset["NormalizedElement"]]
 
 
 def normalize_element(element: Element) -> NormalizedElement:
-    """Return an element's content without ids, target-role and empty children, which tools may add."""
+    """Return an element's content without ids, target-role, default modes and empty children, which tools may add."""
     attributes = frozenset((name, value) for name, value in element.attributes.items() if name != "id")
     children = set()
     for child in element.children:
-        if child.get("name") == "target-role":
+        if child.get("name") == "target-role" or _is_default_mode(child):
             continue
         tag, child_attributes, grandchildren = normalize_element(child)
         if child_attributes or grandchildren:
             children.add((tag, child_attributes, grandchildren))
     return element.tag, attributes, frozenset(children)
+
+
+def _is_default_mode(pair: Element) -> bool:
+    name = pair.get("name")
+    return name in _MODE_DEFAULTS and parse_boolean(pair.get("value")) is _MODE_DEFAULTS[name]
 
 
 def list_changed_ids(before: Cib, after: Cib) -> list[str]:
@@ -50,6 +58,6 @@ def _index_parts(cib: Cib) -> dict[str, object]:
     for section in (cib.crm_config, cib.rsc_defaults, cib.op_defaults):
         for pair in section.walk():
             name = pair.get("name")
-            if name and name not in _RECORDED_PROPERTIES:
+            if name and name not in _RECORDED_PROPERTIES and not _is_default_mode(pair):
                 parts[name] = pair.get("value")
     return parts

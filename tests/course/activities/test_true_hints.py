@@ -79,6 +79,24 @@ def test_unmanaged_resource_may_be_started_by_hand() -> None:
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("command", "is_unchanged"),
+    [
+        ("crm resource manage app", True),
+        ("crm resource unmanage app; crm resource manage app", True),
+        ("crm resource maintenance app off", True),
+        ("crm configure property maintenance-mode=false", True),
+        ("crm resource unmanage app", False),
+        ("crm resource maintenance app on", False),
+        ("crm configure property maintenance-mode=true", False),
+    ],
+)
+def test_default_mode_is_no_change_of_the_configuration(command: str, is_unchanged: bool) -> None:
+    result = play(load_task("remote/reconnect"), ["crm resource cleanup web1", command]).check()
+    assert bool(result) == is_unchanged
+
+
+@pytest.mark.exhaustive
 def test_stray_copy_in_an_incident_is_named_and_can_be_stopped() -> None:
     attempt = play(load_task("incidents/not-installed"), {"at": "all", "run": "systemctl start httpd"})
     assert not attempt.check().goals[1][1]
