@@ -21,7 +21,7 @@ class Command(NamedTuple):
 
 
 def iter_commands(step: Step) -> Iterator[Command]:
-    """Yield the programs of a step, and each line that crm read from its prompt or its input. Help is not a command."""
+    """Yield the programs of a step, and each line that crm read from its prompt or a script. Help is not a command."""
     action = step.input.action
     replies = action.typed or () if isinstance(action, RunAction) else ()
     for run in step.programs:

@@ -43,6 +43,7 @@ class ProgramNotes:
     refusal: Refusal | None = None
     refused_names: list[str] = field(default_factory=list)
     signals: list[SentSignal] = field(default_factory=list)
+    script: str = ""
 
     def refuse(self, reason: Refusal, *names: str) -> None:
         """Report a reason for failing, and what it concerns. The first specific reason is kept."""

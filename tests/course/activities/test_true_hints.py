@@ -116,6 +116,8 @@ def test_stray_copy_in_an_incident_is_named_and_can_be_stopped() -> None:
         ("ssh node2 sudo crm_verify -L | cat", True),
         ("crm conf verify", True),
         ("echo verify | sudo crm configure", True),
+        ("echo configure verify > check.crm; crm -f check.crm", True),
+        ("echo verify | crm status", False),
         ("crm_verify --help", False),
         ("echo crm_verify", False),
         ("crm_verify -x missing.xml; true", False),

@@ -99,7 +99,6 @@ class _OpenRun(RunningCommand):
         self.run = replace(
             self.run,
             cib_file=values.get("CIB_file", exported),
-            script=streams.stdin.peek() if self.run.name == "crm" else "",
             redirection=streams.redirection or self.run.redirection,
             is_piped=streams.stdin.is_pipe or self.run.is_piped,
             is_substituted=state.is_substitution,
@@ -250,6 +249,7 @@ class ProgramRecorder:
             is_connection_lost=current.is_connection_lost,
             has_intervened=current.has_intervened,
             signals=tuple(current.notes.signals),
+            script=current.notes.script,
             victims=tuple(current.takedowns.victims),
         )
         self.runs.append(run)

@@ -54,7 +54,7 @@ class ProgramRun:
     cib_file : str
         The value of ``CIB_file`` in its environment.
     script : str
-        For crm, the commands on its standard input.
+        For crm, the commands that it read from a file or its standard input.
     redirection : tuple of str
         The operator and the file, such as ``(">>", "/etc/hosts")``, if its standard output went to a file.
     is_piped : bool
