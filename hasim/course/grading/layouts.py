@@ -84,11 +84,11 @@ class LayoutReader:
         for entry in candidates:
             self._read_learner(entry.path.name, entry, may_be_class=len(candidates) == 1)
         if len(candidates) == 1:
-            self._report_unclear_folder(candidates[0], candidates)
+            self._report_unclear_folder(candidates[0], [candidates[0].path.name])
         elif wrappers:
-            self._report_unclear_folder(folder, candidates)
+            self._report_unclear_folder(folder, [entry.path.name for entry in candidates])
 
-    def _report_unclear_folder(self, folder: Entry, learners: Sequence[Entry]) -> None:
+    def _report_unclear_folder(self, folder: Entry, learners: Sequence[str]) -> None:
         """Leave the learners' totals unknown if a folder may hold either a class or the work of one learner."""
         if not folder.is_folder or match_lms_name(folder.path.name):
             return
@@ -96,8 +96,8 @@ class LayoutReader:
         names = {remove_suffixes(part.path.name) for part in parts}
         is_settled = _has_own_names(folder) or any(match_lms_name(part.path.name) for part in parts)
         if len(names) > 1 and not is_settled and _have_separate_work(parts):
-            for entry in learners:
-                self._get_reader(entry.path.name).report(folder.path.name, "grade.unclear-folder")
+            for name in learners:
+                self._get_reader(name).report(folder.path.name, "grade.unclear-folder")
 
     def _read_learner_paths(self, paths: Sequence[Path], prefix: Path, suffix: Path) -> None:
         """Read one path per learner, whose name is the part between `prefix` and `suffix`."""
@@ -106,6 +106,8 @@ class LayoutReader:
             self._get_reader(name).submission.is_workspace = LESSONS_FOLDER in suffix.parts
             own = DiskEntry(find_inner_link(path, suffix) or path, self._excluded)
             self._read_learner(name, own, may_be_class=True)
+            if LESSONS_FOLDER not in suffix.parts:
+                self._report_unclear_folder(own, [name])
         if suffix.parts:  # An account without a lesson folder also gets a row.
             for entry in _list_candidates(DiskEntry(prefix, self._excluded)):
                 if entry.is_folder and not _list_candidates(DiskEntry(entry.path / suffix)):

@@ -60,3 +60,17 @@ def test_class_folder_beside_a_late_folder_is_not_one_learner(tmp_path: Path) ->
     write_files(tmp_path, dict.fromkeys(["class/ann.ipynb", "class/bo.ipynb", "late/cy.ipynb"], FIRST))
     merged, _ = read_paths(tmp_path / "class", tmp_path / "late")
     assert _find_rival_sources(merged) == {"class/ann.ipynb", "class/bo.ipynb"}
+
+
+@pytest.mark.parametrize(
+    ("files", "is_unclear"),
+    [
+        (["ann.ipynb", "bo.ipynb"], True),
+        (["ann/01-failover.ipynb", "bo/05-scores.ipynb"], True),
+        (["01-failover.ipynb", "05-scores.ipynb"], False),
+    ],
+)
+def test_separate_work_beside_a_late_folder_is_unclear(tmp_path: Path, files: list[str], is_unclear: bool) -> None:
+    write_files(tmp_path, {f"class/{files[0]}": FIRST, f"class/{files[1]}": SECOND, "late/cy.ipynb": FIRST})
+    merged, _ = read_paths(tmp_path / "class", tmp_path / "late")
+    assert (translate("grade.unclear-folder", "en") in "".join(merged.remarks)) == is_unclear
