@@ -9,7 +9,6 @@ from itertools import product
 from typing import Any, Final, NamedTuple, TypeVar
 
 from hasim.core.cib.score import format_score
-from hasim.core.cib.secrets import mask_text
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
 from hasim.explain.summary import count_words
 from hasim.i18n import format_list, join_sentences, translate
@@ -25,6 +24,7 @@ from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import format_verb
 from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayT
+from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
@@ -77,7 +77,7 @@ def format_setting(change: SettingChange, lang: str) -> str:
 def format_change(change: SettingChange, lang: str) -> str:
     """Return a label such as "Migration threshold: 1", or the line of a command without its passwords."""
     if change.name == COMMAND:
-        return truncate(mask_text(change.value), _MAX_COMMAND_CHARACTERS)
+        return truncate(mask_command(change.value), _MAX_COMMAND_CHARACTERS)
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
@@ -106,7 +106,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
         )
     for change, command in builder.overrides.items():
         label = format_change(change, lang)
-        notes.append(translate("what_if.enforced", lang, command=mask_text(command), change=label))
+        notes.append(translate("what_if.enforced", lang, command=mask_command(command), change=label))
     actions = [each.action for each in builder.actions]
     skipped_by_reason = defaultdict(list)
     for action, reason in builder.skipped:

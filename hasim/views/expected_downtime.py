@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from hasim.analysis.failure_model import FAILURE_RATES, RATE_NAMES, FailureModel, MeanSeconds
 from hasim.analysis.markov_chain import TOLERANCE, CauseTotal, MarkovChain, Solution
 from hasim.analysis.outage_causes import OutageCause
-from hasim.core.cib.secrets import mask_text
 from hasim.i18n import format_list, translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit, format_downtime_parts, format_duration, format_seconds
 from hasim.replay.editing.setting_changes import COMMAND, NODE_COUNT, SettingChange, get_alternative_settings
+from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.simulator.stack import World
 from hasim.views.comparison import format_change, format_setting
 
@@ -71,7 +71,7 @@ def format_values(values: Mapping[str, Any], lang: str) -> str:
         elif name == COMMAND and value is None:
             labels.append(translate("downtime.no_command", lang))
         elif name == COMMAND:  # Any part of it can be the one that matters.
-            labels.append(mask_text(value))
+            labels.append(mask_command(value))
         elif name != COMMAND and value and get_alternative_settings()[name].unit == "seconds":
             labels.append(f"{format_setting(SettingChange(name, value), lang)}: {format_period(value, lang)}")
         else:

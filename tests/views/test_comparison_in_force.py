@@ -251,7 +251,20 @@ def test_note_about_overridden_command_has_no_password() -> None:
     assert "hunter" not in note
 
 
-def test_error_of_failed_command_has_no_password() -> None:
+@pytest.mark.parametrize("command", ["mkdir -p /srv/www", "crm_resource -r web --meta -p migration-threshold -v 1"])
+def test_comparison_repeats_ordinary_command_as_typed(command: str) -> None:
+    cluster = Cluster(2)
+    cluster.add_resource("web")
+    cluster.kill("web")
+    assert command in str(cluster.what_if(command=command))
+    assert format_values({"command": command}, "en") == command
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["pcs stonith create f fence_ipmilan passwd=hunter22 bogus=1", "crm configure primitive bogus passwd=hunter22"],
+)
+def test_error_of_failed_command_has_no_password(command: str) -> None:
     with pytest.raises(ValueError, match="bogus") as caught:
-        Session("tutorial").what_if(command="pcs stonith create f fence_ipmilan passwd=hunter22 bogus=1")
+        Session("tutorial").what_if(command=command)
     assert "hunter22" not in str(caught.value)

@@ -220,7 +220,12 @@ def mask_text(text: str) -> str:
 def mask_output(text: str, line: str) -> str:
     """Return output without the secrets of the command line. Other text only looks like a secret."""
     secrets = {line[start:end] for start, end in find_secrets(line)}
-    return replace_spans(text, find_secrets(text), lambda found: MASK if found in secrets else found)
+
+    def mask_if_typed(found: str) -> str:
+        # An error message can add punctuation, as in "passwd=X: not found".
+        return MASK if any(found.startswith(secret) for secret in secrets) else found
+
+    return replace_spans(text, find_secrets(text), mask_if_typed)
 
 
 def is_masked(value: str) -> bool:

@@ -8,7 +8,7 @@ from typing import Any
 
 from hasim.core import configuration
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.secrets import mask_output, mask_text
+from hasim.core.cib.secrets import mask_output
 from hasim.core.errors import SessionError, VerbError
 from hasim.core.settings import (
     SettingSpec,
@@ -33,6 +33,7 @@ from hasim.replay.log.board_actions import (
 from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
+from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
 from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
@@ -118,7 +119,7 @@ class ConfigEditor:
         if result.exit:
             session.replay.seek(len(session.history) - 1)
             output = mask_output((result.stderr or result.stdout).strip(), command)
-            fields = {"command": mask_text(command), "node": node, "status": result.exit, "output": output}
+            fields = {"command": mask_command(command), "node": node, "status": result.exit, "output": output}
             raise VerbError(translate("session.command_failed", session.lang, **fields), output)
 
     def _record(self, data: Mapping[str, Any]) -> Step:

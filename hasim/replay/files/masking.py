@@ -16,7 +16,6 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.secrets import (
     MASK,
     Span,
-    find_secrets,
     is_masked,
     list_rule_attributes,
     mask_cib,
@@ -30,8 +29,7 @@ from hasim.core.properties import NEWER_NAMES
 from hasim.replay.files.digests import recompute_digests
 from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
 from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
-from hasim.simulator.linux.programs.registry import list_programs
-from hasim.simulator.linux.shell.interpreter import BUILTINS
+from hasim.simulator.linux.shell.command_secrets import find_command_secrets
 from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
 from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
 from hasim.simulator.stack.support.settings import SETTINGS
@@ -271,11 +269,10 @@ def _warn_about_kept_secret(inputs: Sequence[dict[str, Any]], masked_inputs: Seq
 
 def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
     """Return the spans of the secrets in each text of the inputs."""
-    programs = {*list_programs(), *BUILTINS}
     found: dict[str, list[Span]] = {}
 
     def search_text(text: str) -> None:
-        found[text] = find_secrets(text, programs)
+        found[text] = find_command_secrets(text)
 
     _map_texts(inputs, search_text)
 
