@@ -1,5 +1,6 @@
 """Browser tests: a notebook goes on where it was left, after a server restart and after Continue from file."""
 
+import json
 import shutil
 from collections.abc import Callable
 from pathlib import Path
@@ -7,7 +8,10 @@ from typing import Any
 
 import pytest
 
+from hasim.course.learner.record import NotebookRecord
+from hasim.course.lessons.updates import BASE_KEY
 from hasim.i18n import translate
+from hasim.replay.log.inputs import parse_session_file
 from scripts import browser
 from tests.lab.e2e.test_backup import OPEN_BUTTON, choose_file
 from tests.lab.e2e.test_download import launch
@@ -20,6 +24,7 @@ from tests.support.lesson_runner import NOTEBOOKS
 
 pytestmark = pytest.mark.browser
 
+RELEASES = ROOT / "tests" / "data" / "releases"
 TABS = ".hasim-dock-bar > button"
 LIVE_CARD = ".hasim-live:not(.jupyter-widgets-disconnected) .hasim-card"
 TERMINAL = ".hasim-terminal-slot:visible"
@@ -155,11 +160,32 @@ def test_exam_without_a_saved_screen_shows_the_board_of_its_card(
     lab_page: LabPage, tmp_path: Path, release: str
 ) -> None:
     name = "en/23-exam.ipynb"
-    with launch(lab_page, install(ROOT / "tests" / "data" / "releases" / release, tmp_path, name), name) as opened:
+    path = install(RELEASES / release, tmp_path, name) / "work" / name
+    notebook = json.loads(path.read_bytes())
+    del notebook["metadata"][BASE_KEY]  # Otherwise, the update closes the tasks whose goals have changed since.
+    path.write_text(json.dumps(notebook), encoding="utf-8")
+    with launch(lab_page, tmp_path, name) as opened:
         wait_for_tabs(opened.page, 3, "Task 1")
         assert opened.page.evaluate(IS_IN_VIEW, "task-1")
         opened.save_screenshot("exam-of-0.1.0")
         reach_cell(opened.page, "task-3").locator(LIVE_CARD).get_by_text(translate("exercise.passed", "en")).wait_for()
+
+
+@pytest.mark.exhaustive
+def test_exam_task_that_has_changed_reopens_with_its_work(lab_page: LabPage, tmp_path: Path) -> None:
+    name = "en/23-exam.ipynb"
+    source = RELEASES / "0.1.0-dd54e6227"
+    sessions = NotebookRecord.from_notebook(json.loads((source / name).read_bytes())).sessions.values()
+    (saved,) = (text for text in sessions if '"exam/build"' in text)
+    commands = [data["run"] for _, data in parse_session_file(saved)[1] if "run" in data]
+    with launch(lab_page, install(source, tmp_path, name), name) as opened:
+        page = opened.page
+        wait_for_tabs(page, 1, "Task 3")
+        cell = reach_cell(page, "task-1")
+        assert cell.get_attribute("data-hasim-note")
+        cell.locator(".hasim-run").click()
+        wait_for_tabs(page, 2, "Task 1")
+        assert commands[-1] in browser.evaluate_in_kernel(page, LAST_COMMANDS)
 
 
 @pytest.mark.exhaustive
