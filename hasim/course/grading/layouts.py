@@ -84,7 +84,8 @@ class LayoutReader:
         for entry in candidates:
             self._read_learner(entry.path.name, entry, may_be_class=len(candidates) == 1)
         if len(candidates) == 1:
-            self._report_unclear_folder(candidates[0], [candidates[0].path.name])
+            if not _has_only_sessions(candidates[0]):
+                self._report_unclear_folder(candidates[0], [candidates[0].path.name])
         elif wrappers:
             self._report_unclear_folder(folder, [entry.path.name for entry in candidates])
 
@@ -106,7 +107,7 @@ class LayoutReader:
             self._get_reader(name).submission.is_workspace = LESSONS_FOLDER in suffix.parts
             own = DiskEntry(find_inner_link(path, suffix) or path, self._excluded)
             self._read_learner(name, own, may_be_class=True)
-            if LESSONS_FOLDER not in suffix.parts:
+            if LESSONS_FOLDER not in suffix.parts and not _has_only_sessions(own):
                 self._report_unclear_folder(own, [name])
         if suffix.parts:  # An account without a lesson folder also gets a row.
             for entry in _list_candidates(DiskEntry(prefix, self._excluded)):
@@ -187,6 +188,11 @@ def _fits_one_learner(entries: Sequence[Entry]) -> bool:
                 return False
             seen |= exercises
     return True
+
+
+def _has_only_sessions(folder: Entry) -> bool:
+    """Return whether a folder has only session files. Each holds one task, so one learner must hand in several."""
+    return all(get_file_kind(entry.path.name) == SESSION_SUFFIX for entry in _list_candidates(folder))
 
 
 def _have_separate_work(entries: Sequence[Entry]) -> bool:

@@ -74,3 +74,15 @@ def test_separate_work_beside_a_late_folder_is_unclear(tmp_path: Path, files: li
     write_files(tmp_path, {f"class/{files[0]}": FIRST, f"class/{files[1]}": SECOND, "late/cy.ipynb": FIRST})
     merged, _ = read_paths(tmp_path / "class", tmp_path / "late")
     assert (translate("grade.unclear-folder", "en") in "".join(merged.remarks)) == is_unclear
+
+
+@pytest.mark.parametrize("paths", [["."], ["ann", "bo"]])
+def test_session_files_of_different_tasks_in_one_folder_are_one_learners(tmp_path: Path, paths: list[str]) -> None:
+    names = {"ann/home": FIRST, "ann/exam": SECOND} | ({"bo/home": FIRST} if "bo" in paths else {})
+    for name, task in names.items():
+        lines = [{"hasim": 1, "exercise": task}, {"at": "node1", "run": f"echo {name}"}]
+        path = tmp_path / f"{name}.hasim.jsonl"
+        path.parent.mkdir(exist_ok=True)
+        path.write_text("".join(json.dumps(line) + "\n" for line in lines), encoding="utf-8")
+    ann, *_ = read_paths(*(tmp_path / path for path in paths))
+    assert (ann.learner, len(ann.sessions), ann.remarks) == ("ann", 2, [])
