@@ -73,6 +73,7 @@ def _write_lesson(target: Path) -> None:
     with chdir(target):
         assert main(["new", "week1.md", "--lang", "en"]) == 0
         assert main(["build", "week1.md"]) == 0
+        Path("week1.md").unlink()  # Learners get only the compiled files.
 
 
 def _type(page: Any, terminal: Any, line: str) -> None:
