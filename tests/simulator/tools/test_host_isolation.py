@@ -21,6 +21,7 @@ HOST_MODULES = {
     "course/grading/submitted_files.py",  # Reads the folder or archive that the instructor names.
     "course/lessons/checkpoints.py",  # Only builds the paths of the package's own recordings.
     "course/lessons/compiled.py",  # Reads compiled lessons, which are data.
+    "course/lessons/saved_lessons.py",  # Reads the learner's notebooks, for the launcher and the index.
     *("course/authoring/build.py", "course/authoring/compiler.py"),  # Build the source that the instructor names.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
 }
@@ -37,7 +38,7 @@ FORBIDDEN_MODULES = frozenset(
 HARMLESS = (
     *("urllib.parse.", "io.BytesIO", "io.StringIO", "random.Random", "os.PathLike", "os.fspath"),
     *("concurrent.futures.Executor", "concurrent.futures.Future", "concurrent.futures.BrokenExecutor"),
-    *("concurrent.futures.as_completed", "pathlib.PurePath"),
+    *("concurrent.futures.as_completed", "pathlib.PurePath", "pathlib.PurePosixPath"),
     *("concurrent.futures.wait", "threading.Lock", "pkgutil.iter_modules", "pkgutil.walk_packages"),
 )
 """The allowed members of otherwise forbidden modules.
