@@ -2145,12 +2145,7 @@ class Session(Replay):
         Raises
         ------
         SessionError
-            If the outcome depends on too many values that look like passwords.
-
-        Warns
-        -----
-        UserWarning
-            If a value is kept because the outcome depends on it.
+            If the outcome depends on a value that looks like a password, or the session is too large to verify.
 
         Examples
         --------
@@ -2172,7 +2167,7 @@ class Session(Replay):
         Raises
         ------
         SessionError
-            If the session is too large.
+            If the session is too large, or its passwords cannot be masked.
 
         Examples
         --------

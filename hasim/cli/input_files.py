@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 import sys
-import warnings
 from typing import TYPE_CHECKING
 
 from hasim.cli.arguments import CommandParser
@@ -42,11 +41,7 @@ def load_session(source: str) -> Session:
         with show_progress("Replaying") as progress:
             session = Session.loads(text, progress)
         warn_about_mismatch(source, session)
-        with warnings.catch_warnings(record=True, action="always", category=UserWarning) as caught:
-            masked = session.mask_secrets()
-    for warning in caught:
-        print_error(f"{source}: {warning.message}")
-    return masked
+        return session.mask_secrets()
 
 
 def read_session_text(source: str) -> str:

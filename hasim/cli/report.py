@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from warnings import catch_warnings
 
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import (
@@ -38,8 +37,7 @@ def run(args: Namespace) -> ExitStatus:
     path = args.output or derive_output_path(args.session, ".html")
     check_output(path, [args.session])
     session = load_session(args.session)
-    # load_session has already printed the warnings about passwords.
-    with show_progress("Writing") as progress, catch_warnings(action="ignore", category=UserWarning):
+    with show_progress("Writing") as progress:
         page = render_report(session, args.lang or session.lang, progress=progress)
     write_output(path, page, [args.session])
     return ExitStatus.OK

@@ -103,6 +103,11 @@ def render_report(
     str
         The HTML document. A plot that cannot be drawn is replaced by the error message.
 
+    Raises
+    ------
+    SessionError
+        If the passwords cannot be masked.
+
     Examples
     --------
     >>> from hasim import Session

@@ -78,25 +78,26 @@ def mask_secrets(session: ReplayT) -> ReplayT:
     inputs = [step.input.to_json() for step in session.history]
     replays: list[ReplayT] = []
 
-    def is_equivalent(rows: list[Any]) -> bool:
-        """Return whether these inputs reproduce the session. If so, add their replay to `replays`."""
+    def count_equivalent(rows: list[Any]) -> int:
+        """Count the first inputs that reproduce the session. If all do, add their replay to `replays`."""
         replay = session._derive(header)
-        for row, step in zip(rows, session.history, strict=True):
+        for count, (row, step) in enumerate(zip(rows, session.history, strict=True)):
             replay.apply(row)
             if _summarize_outcome(replay.history[-1]) != _summarize_outcome(step):
-                return False
+                return count
         replays.append(replay)
-        return True
+        return len(rows)
 
+    public = session.replay.initial_world.network.power_switch_login or ()
     try:
         with limit_work(FREE_STEPS + _MASKING_REPLAYS * session._size.steps):
-            masked = mask_inputs(inputs, is_equivalent)
+            masked = mask_inputs(inputs, count_equivalent, public)
     except WorkLimitExceeded:
         raise SessionError("the session is too large to mask its passwords; share the session file instead") from None
     if (header, masked) == (session.replay.header, inputs):
         return session  # There was nothing to mask.
     # If only the header was masked, no replay has been made yet.
-    if not replays and not is_equivalent(masked):
+    if not replays and count_equivalent(masked) < len(masked):
         raise SessionError("the configuration depends on a value that looks like a password")
     return replays[-1]
 

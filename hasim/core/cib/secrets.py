@@ -44,6 +44,9 @@ _NAME: Final = re.compile(r"(?<![\w.-])([\w.-]++)\"?\s*+[=:]\s*+|(?<!\S)--?([\w-
 _QUOTED: Final = r"""\\?"(?P<double>[^"]*?)\\?"|'(?P<single>[^']*+)'"""
 _ASSIGNED_VALUE: Final = re.compile(rf"""{_QUOTED}|(?P<bare>(?:(?![;&]{{1,2}}(?:[\w.-]+=|\s|$))[^\s,"'])+)""")
 """Matches an assigned value, which ends at whitespace, a comma, or a semicolon before the next name."""
+_DEFAULT_VALUE: Final = re.compile(r"""[-=+?]?["']?(?P<bare>[^}"'\n]*+)""")
+"""Matches the rest of a shell expansion such as ``${PASSWORD:-X}``, after the colon."""
+_PROMPT: Final = re.compile(r"""\b(?:read|echo|printf)(?: ++-\w++){0,3} ++(?:"[^"\n]*+"|'[^'\n]*+')\Z""")
 _ARGUMENT: Final = rf"""(?:{_QUOTED}|(?P<bare>(?!-)[^\s"';|&]++))"""
 _READER: Final = r"(?<![\w/.-])(?:(?:/usr)?/s?bin/)?(?P<reader>(?:ch|smb|ht)?passwd|sudo -S|--password-stdin)(?![\w.-])"
 """A command that reads passwords from its standard input."""
@@ -124,11 +127,20 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
     while match := _NAME.search(text, position):
         assigned_name, option_name = match.groups()
         name, position = assigned_name or option_name, match.end()
+        if not is_secret(name) or _is_end_of_prompt(text, position):
+            continue
+        is_expansion = text.endswith("${", 0, match.start())
         # The last group of this match is the value without its quotes.
-        value = _ASSIGNED_VALUE.match(text, position) if is_secret(name) else None
+        value = (_DEFAULT_VALUE if is_expansion else _ASSIGNED_VALUE).match(text, position)
         if value is not None and not _is_harmless(name, value[value.lastgroup or 0]):
             position = value.end()
             yield value
+
+
+def _is_end_of_prompt(text: str, position: int) -> bool:
+    """Return whether the quote at a position closes a prompt, as in ``read -p "Password: " X``, and opens no value."""
+    is_last_quote = re.fullmatch(r"""["'][\s;]?""", text[position : position + 2])
+    return bool(is_last_quote and _PROMPT.search(text, max(position - 100, 0), position + 1))
 
 
 def _iter_password_options(text: str, programs: Collection[str]) -> Iterator[re.Match[str]]:

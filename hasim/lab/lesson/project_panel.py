@@ -21,7 +21,7 @@ from hasim.lab.widgets.card import (
     render_warnings,
 )
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.session import Session
+from hasim.session import Session, SessionError
 
 
 class ProjectPanel(ExercisePanel):
@@ -103,7 +103,11 @@ class ProjectPanel(ExercisePanel):
 
         self._show_busy("done", "acceptance.reporting", self._render_results())
         goals = render_checklist([(goal.text.render(self.lang), True) for goal in self._task.goals], (), self.lang)
-        page = render_report(self._checked_session, self.lang, acceptance_html=self._render_results() + goals)
+        try:
+            page = render_report(self._checked_session, self.lang, acceptance_html=self._render_results() + goals)
+        except SessionError:
+            self._render(translate("save.report.cannot_mask", self.lang))
+            return
         label = translate("save.report.download", self.lang)
         self._report_link = render_download_link(page, "acceptance-test.html", "text/html", label, "save-report-file")
         self._render()

@@ -2,7 +2,6 @@
 
 import os
 import sys
-import warnings
 from html import escape
 from urllib.parse import urlsplit
 
@@ -106,9 +105,7 @@ class SaveOpenPanel:
             self._offer_file(translate("save.link.unavailable", self._lang))
             return
         try:
-            # `to_link` masks secrets, and warns if some may remain.
-            with warnings.catch_warnings(record=True, action="always", category=UserWarning) as unmasked:
-                encoded = self._controller.session.to_link()
+            encoded = self._controller.session.to_link()
             url = build_session_url(service, base_url, encoded, Edition(self._lang, self._controller.tools))
         except LinkError:
             self._offer_file(translate("save.link.too_large", self._lang))
@@ -120,8 +117,6 @@ class SaveOpenPanel:
             self._hint.value = self._render_message(
                 translate("save.link.local" if is_private else "save.link.hint", self._lang)
             )
-            if unmasked:
-                self._hint.value += self._render_message(translate("save.link.unmasked", self._lang), "alert")
 
     def _offer_file(self, reason: str) -> None:
         message = join_sentences([reason, translate("save.link.use_file", self._lang)], self._lang)
@@ -130,12 +125,16 @@ class SaveOpenPanel:
     def _make_report(self) -> None:
         """Render the session as an HTML report, and offer it for download."""
         predictions = [PredictionRow(*judged.to_row()) for judged in self._controller.prediction_log.graded]
-        page = render_report(
-            self._controller.session,
-            self._lang,
-            predictions=predictions,
-            progress=self._create_progress_callback("report.progress"),
-        )
+        try:
+            page = render_report(
+                self._controller.session,
+                self._lang,
+                predictions=predictions,
+                progress=self._create_progress_callback("report.progress"),
+            )
+        except SessionError:
+            self._offer_file(translate("save.report.cannot_mask", self._lang))
+            return
         name = f"{self._controller.session.replay.scenario}.html"
         label = translate("save.report.download", self._lang)
         self._report.value = render_download_link(page, name, "text/html", label, "save-report-file")

@@ -7,10 +7,9 @@ secrets are detected by pattern and replaced when the session is exported.
 from __future__ import annotations
 
 import re
-import warnings
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import count
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.secrets import (
@@ -28,11 +27,11 @@ from hasim.core.errors import SessionError
 from hasim.core.properties import NEWER_NAMES
 from hasim.replay.files.digests import recompute_digests
 from hasim.simulator.linux.accounts import compute_checksum, find_checksums, truncate_hashes
-from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
 from hasim.simulator.linux.shell.command_secrets import find_command_secrets
 from hasim.simulator.stack.agents.storage_prerequisites import PATH_PARAMETERS
 from hasim.simulator.stack.fencing.stubs import HOST_PARAMETERS
 from hasim.simulator.stack.support.settings import SETTINGS
+from hasim.util.execution_budget import charge_work
 
 LIST_PARAMETERS: Final = frozenset(HOST_PARAMETERS) | frozenset(
     {"host_list", "ping_targets", "directory", "device", "devices", "sbd_device", "adjust_master_score", "node_list"}
@@ -56,14 +55,16 @@ WORD_PARAMETERS: Final = PATH_PARAMETERS | frozenset(
 )
 """Parameters that the simulation reads and that consist of one word. The fencer also reads all ``pcmk_`` parameters."""
 MAX_REPLAYS: Final = 40
-"""The maximum number of replays used to find the typed values that a session depends on."""
+"""The maximum number of replays used to find a masked session with the same outcome."""
 
 _HARMLESS_VALUE: Final = re.compile(r"[+-]?\d{0,5}(ms|s|m|min|h)?|\d{1,3}(\.\d{1,3}){3}(/\d\d?)?")
 """Matches small numbers, durations, and IPv4 addresses.
 
 Addresses stay unmasked because the simulated servers must avoid every address in the configuration.
 """
-_SHELL_WORD: Final = r"""[^\s"'=,;|&<>()]+"""
+_REFERENCE: Final = re.compile(r"/(etc|root|home|var|usr|opt|srv|run|tmp)/[\w/.-]+|(\$\(|`)cat( [\w/.~-]+[)`])?|\$\d")
+"""Matches a path, ``$(cat FILE)``, and ``$1``. Of an unquoted ``$(cat FILE)``, only the first word is found."""
+_ASSIGNMENT: Final = re.compile(r"\b(\w++)=|\bread [^\n;|&]{0,200}?\b(\w++)(?= *+(?:[\n;|&<]|$))")
 _SECRET_PATH: Final = re.compile(r"secret|(?<!/etc/)passw|token|\.(pw|pass)$")
 _FREE_TEXT_ATTRIBUTES: Final = ("description", "options", "run-command")
 
@@ -180,27 +181,19 @@ def mask_header(header: Mapping[str, Any], *, for_export: bool = False) -> dict[
     return result
 
 
-class _Secret(NamedTuple):
-    """A secret in typed input.
-
-    If `is_repeat` is false, this stands for the occurrences that look like a secret. Otherwise, it stands for all other
-    occurrences of the same value.
-    """
-
-    value: str
-    is_repeat: bool
-
-
-def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[Any]], bool]) -> list[Any]:
+def mask_inputs(
+    inputs: Sequence[dict[str, Any]], count_equivalent: Callable[[list[Any]], int], public: Collection[str]
+) -> list[Any]:
     """Replace the secrets in typed commands, replies and files with ``REDACTED1``, ``REDACTED2`` and so on.
 
     Parameters
     ----------
     inputs : sequence of dict
         The inputs as JSON objects.
-    is_equivalent : callable
-        Replays a list of inputs and returns whether the outcome is the original one. A value that changes the
-        outcome is kept, with a warning unless it is the password of the built-in power switch.
+    count_equivalent : callable
+        Replays a list of inputs, and counts those before the first one whose outcome is not the original one.
+    public : collection of str
+        The passwords that belong to the scenario. They are no secrets.
 
     Returns
     -------
@@ -210,61 +203,64 @@ def mask_inputs(inputs: Sequence[dict[str, Any]], is_equivalent: Callable[[list[
     Raises
     ------
     SessionError
-        If `MAX_REPLAYS` replays do not suffice.
+        If the outcome depends on a secret.
     """
     inputs = _map_texts(inputs, truncate_hashes)
     spans_by_text = _locate_secrets(inputs)
-    occurrences: list[str] = []
-    checksums: set[str] = set()
-    for text, spans in spans_by_text.items():
-        occurrences += [text[start:end] for start, end in spans]
-        checksums.update(find_checksums(text))
-    values = list(dict.fromkeys(occurrences))
+    variables = {match[1] or match[2] for text in spans_by_text for match in _ASSIGNMENT.finditer(text)}
+    found = dict.fromkeys(text[start:end] for text, spans in spans_by_text.items() for start, end in spans)
+    values = [value for value in found if value not in public and not _is_reference(value, variables)]
+    if not values:
+        return list(inputs)
+    checksums = {checksum for text in spans_by_text for checksum in find_checksums(text)}
     placeholders = _choose_placeholders(values, checksums)
 
-    def apply(secrets: Collection[_Secret]) -> list[Any]:
-        """Return the inputs with only these secrets masked."""
-        return _map_texts(inputs, lambda text: _replace_secrets(text, spans_by_text[text], secrets, placeholders))
+    def apply(repeated: Collection[str]) -> list[Any]:
+        """Mask all secrets where they look like one, and the `repeated` ones everywhere else, too."""
+        pattern = _compile_words(repeated)
 
-    # Try all candidates at once, and halve each group that changes the outcome.
-    pending = [_list_candidates(values)]
-    accepted: set[_Secret] = set()
-    for _ in range(MAX_REPLAYS + 1):
-        if not any(pending):
-            return apply(accepted)
-        group = pending.pop()
-        if is_equivalent(apply(accepted.union(group))):
-            accepted.update(group)
-        elif len(group) > 1:
-            middle = len(group) // 2
-            pending += [group[middle:], group[:middle]]
-        elif not group[0].is_repeat and group[0].value not in POWER_SWITCH_LOGIN:
-            # The replay depends on this single value, so it stays unmasked.
-            _warn_about_kept_secret(inputs, apply(group))
-    raise SessionError("too many commands depend on values that look like passwords; share the session file instead")
+        def mask(text: str) -> str:
+            charge_work(len(repeated) * len(text) // 100)
+            text = replace_spans(text, spans_by_text[text], lambda value: placeholders.get(value, value))
+            return pattern.sub(lambda word: placeholders[word[0]], text) if repeated else text
 
+        return _map_texts(inputs, mask)
 
-def _replace_secrets(
-    text: str, spans: list[Span], secrets: Collection[_Secret], placeholders: Mapping[str, str]
-) -> str:
-    """Return a text with placeholders for the `secrets`. `spans` are the parts of it that look like a secret.
-
-    The spans are replaced first, and then any other word that repeats a secret.
-    """
-
-    def replace(value: str, is_repeat: bool) -> str:
-        return placeholders[value] if _Secret(value, is_repeat) in secrets else value
-
-    text = replace_spans(text, spans, lambda value: replace(value, is_repeat=False))
-    return re.sub(_SHELL_WORD, lambda word: replace(word[0], is_repeat=True), text)
+    # An ordinary word has other meanings elsewhere, so it is masked there only if that takes the replay further.
+    repeated = [value for value in values if not _is_ordinary_word(value)]
+    untried = [value for value in values if _is_ordinary_word(value)]
+    masked = apply(repeated)
+    reached = count_equivalent(masked)
+    for _ in range(MAX_REPLAYS):
+        if reached == len(inputs) or not untried:
+            break
+        word = untried.pop(0)
+        candidate = apply([*repeated, word])
+        if candidate != masked and (further := count_equivalent(candidate)) > reached:
+            masked, reached = candidate, further
+            repeated.append(word)
+            untried = [value for value in values if value not in repeated]
+    if reached < len(inputs):
+        problem = f"the result of input {reached + 1} depends on a value that looks like a password"
+        raise SessionError(f"{problem}; share the session file instead")
+    return masked
 
 
-def _warn_about_kept_secret(inputs: Sequence[dict[str, Any]], masked_inputs: Sequence[dict[str, Any]]) -> None:
-    """Warn that a secret cannot be masked, and name the first input that masking it would change."""
-    rows = zip(inputs, masked_inputs, strict=True)
-    number = next(number for number, (row, masked) in enumerate(rows, 1) if row != masked)
-    message = f"input {number} keeps a value that looks like a password, because the replay depends on it"
-    warnings.warn(message, stacklevel=4)
+def _is_reference(value: str, variables: Collection[str]) -> bool:
+    """Return whether a value only names the file or the assigned shell variable that holds a secret."""
+    variable = re.fullmatch(r"\$\{?(\w+)\}?", value)
+    return _REFERENCE.fullmatch(value) is not None or (variable is not None and variable[1] in variables)
+
+
+def _is_ordinary_word(value: str) -> bool:
+    """Return whether a value is short, a lowercase word such as "hacluster", or a path."""
+    return len(value) < 6 or re.fullmatch(r"[a-z]+|/.*", value) is not None
+
+
+def _compile_words(values: Collection[str]) -> re.Pattern[str]:
+    """Return a pattern for the values, where they are not part of a longer word. It prefers the longest value."""
+    alternatives = "|".join(map(re.escape, sorted(values, key=len, reverse=True)))
+    return re.compile(rf"(?:(?<![A-Za-z0-9])|(?<=\\n))(?:{alternatives})(?![A-Za-z0-9])")
 
 
 def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
@@ -286,16 +282,6 @@ def _locate_secrets(inputs: Sequence[dict[str, Any]]) -> dict[str, list[Span]]:
         if only_line:
             found[content] = [] if is_masked(only_line[1]) else [only_line.span(1)]
     return found
-
-
-def _list_candidates(values: Sequence[str]) -> list[_Secret]:
-    """Return what to mask: each value where it looks like a secret, and a distinctive one everywhere else, too."""
-    candidates = [_Secret(value, is_repeat=False) for value in values]
-    for value in values:
-        # A short value, a lowercase word such as "hacluster", or a path has other meanings elsewhere.
-        if len(value) >= 6 and not re.fullmatch(r"[a-z]+|/.*", value):
-            candidates.append(_Secret(value, is_repeat=True))
-    return candidates
 
 
 def _choose_placeholders(values: Sequence[str], checksums: Collection[str]) -> dict[str, str]:

@@ -78,13 +78,24 @@ def test_link_on_binder_launches_new_server(board: Board, monkeypatch: pytest.Mo
 
 
 @pytest.mark.usefixtures("on_hub")
-def test_link_masks_passwords_or_warns(board: Board) -> None:
+def test_link_masks_passwords_or_is_refused(board: Board) -> None:
     board.session.run("node1", "mysql -pCANARY")
     url, hint = make_link(board)
     assert "CANARY" not in decode_link(url)
     assert 'role="alert"' not in hint
-    board.session.run("node1", "key=/etc/hosts; test -f $key")
-    assert 'role="alert"' in make_link(board)[1]
+    board.session.run("node1", "echo password=CANARY | grep CAN")
+    open_panel(board, "save").refresh()
+    url, hint = make_link(board)
+    assert url == ""
+    assert translate("save.link.cannot_mask", board.lang) in hint
+
+
+def test_report_is_refused_if_password_cannot_be_masked(board: Board) -> None:
+    board.session.run("node1", "echo password=CANARY | grep CAN")
+    panel = open_panel(board, "save")
+    panel._make_report()
+    assert panel._report.value == ""
+    assert translate("save.report.cannot_mask", board.lang) in panel._hint.value
 
 
 @pytest.mark.usefixtures("on_hub")

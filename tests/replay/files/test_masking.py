@@ -14,6 +14,7 @@ from hasim import Cluster, Session
 from hasim.cli import main
 from hasim.core.cib import Cib, parse_xml
 from hasim.core.cib.secrets import MASK, find_secrets
+from hasim.core.errors import SessionError
 from hasim.importers import parse_config
 from hasim.importers.scheduler_forecast import forecast_transition, simulate_startup
 from hasim.replay.files.masking import LIST_PARAMETERS, WORD_PARAMETERS, strip_cib
@@ -187,11 +188,70 @@ def test_harmless_command_line_has_no_secrets(line: str) -> None:
     assert [] == find_secrets(line, ["mkdir", "ss", "crm_resource"])
 
 
-def test_value_that_affects_outcome_is_not_masked() -> None:
+def run_lines(*lines: str) -> Session:
     session = Session("bare")
-    session.run("node1", "mysql -pCANARY; key=/etc/hosts; test -f $key")
-    with pytest.warns(UserWarning, match="input 1 keeps a value"):
-        assert "mysql -pREDACTED1; key=/etc/hosts;" in session.mask_secrets().dumps()
+    for line in lines:
+        session.run("node1", line)
+    return session
+
+
+@pytest.mark.parametrize("line", ["echo password=CANARY > /tmp/a", "mysql -pCANARY; echo CANARY > /tmp/a"])
+def test_no_export_if_outcome_depends_on_password(
+    line: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    session = run_lines(line, "grep CAN /tmp/a")
+    with pytest.raises(SessionError, match=r"input 2 depends on .* share the session file"):
+        session.to_link()
+    session.save(tmp_path / "s.jsonl")
+    assert 0 != main(["report", str(tmp_path / "s.jsonl")])
+    assert "input 2 depends on" in capsys.readouterr().err
+    assert not (tmp_path / "s.html").exists()
+
+
+@pytest.mark.parametrize(
+    ("secret", "repeat"), [("CANARY", "admin:CANARY"), ("CANARY", r"'a\nCANARY'"), ("'my CANARY;'", "'my CANARY;'")]
+)
+def test_repeated_password_is_masked(secret: str, repeat: str) -> None:
+    assert "CANARY" not in run_lines(f"mysql -p{secret}", f"echo {repeat}").mask_secrets().dumps()
+
+
+def test_ordinary_word_is_masked_elsewhere_only_if_outcome_requires_it() -> None:
+    session = run_lines("echo pw=root pw=fish pw=bird > /tmp/a", "grep bird /tmp/a", "grep fish /tmp/a", "id root")
+    assert [step.input.to_json()["run"] for step in session.mask_secrets().history] == [
+        "echo pw=REDACTED1 pw=REDACTED2 pw=REDACTED3 > /tmp/a",
+        "grep REDACTED3 /tmp/a",
+        "grep REDACTED2 /tmp/a",
+        "id root",
+    ]
+
+
+@pytest.mark.parametrize("reference", ["$PW", '"${PW}"', "$(cat /tmp/b)", '"$(cat /tmp/b)"'])
+def test_reference_to_password_is_kept(reference: str) -> None:
+    session = run_lines("PW=CANARY; echo $PW > /tmp/b; " + f"echo password={reference} | grep CANARY")
+    assert 0 == session.history[0].result.exit
+    line = session.mask_secrets().history[0].input.to_json()["run"]
+    assert line.endswith(f"password={reference} | grep REDACTED1")
+
+
+def test_script_that_asks_for_password_can_be_shared() -> None:
+    script = """KEY=/etc/hosts
+[ -n "${PASSWORD:-}" ] || read -rsp "Password: " PASSWORD
+test -f "$KEY" && echo "password=$PASSWORD" "${DB_PASSWORD:-CANARY2}" | grep "CANARY1 CANARY2"
+"""
+    session = Session("bare")
+    session.write("node1", "/root/s", script)
+    assert 0 == session.run("node1", "echo CANARY1 > /root/a.pw; bash /root/s < /root/a.pw").exit
+    masked = session.mask_secrets().history[0].input.to_json()["text"]
+    assert masked == script.replace("CANARY2", "REDACTED1").replace("CANARY1", "REDACTED2")
+
+
+def test_password_that_resembles_variable_is_masked() -> None:
+    assert "CANARY" not in run_lines("mysql -p'$CANARY'").mask_secrets().dumps()
+
+
+def test_password_of_simulated_power_switch_is_no_secret() -> None:
+    session = run_lines("fence_apc -a 192.168.0.250 -l apc -p apc -n 2 -o status")
+    assert session.mask_secrets() is session
 
 
 def test_mask_secrets_returns_same_session_without_secrets() -> None:
