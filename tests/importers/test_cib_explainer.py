@@ -139,3 +139,23 @@ def test_ticket_state_is_unknown_without_status() -> None:
     cause = parse_config(text).create_explainer().why("app").cause
     assert cause.startswith("hasim cannot determine whether app would run: it needs the ticket site")
     assert "fence device" not in cause
+
+
+@pytest.mark.parametrize(
+    "resource",
+    [
+        "stonith:fence_ipmilan params ip=10.0.0.9 user-name=CANARY",
+        "stonith:fence_ipmilan params ip=10.0.0.9 meta username=CANARY",
+        "apache params config-file='/etc/web.conf CANARY'",
+        "Dummy meta target-rol=********",
+    ],
+)
+def test_remedy_has_no_value_that_an_import_masks(resource: str) -> None:
+    explanation = parse_config(f"property stonith-enabled=false\nprimitive a {resource}").create_explainer().why("a")
+    assert explanation.remedies
+    assert not re.search(r"CANARY|# crm .*\*{8}", "\n".join(explanation.format_lines()))
+
+
+def test_remedy_has_value_that_an_import_keeps() -> None:
+    config = parse_config("property stonith-enabled=false\nprimitive a apache params config-file=/etc/web.conf")
+    assert "set configfile /etc/web.conf" in "\n".join(config.create_explainer().format_lines("a"))

@@ -12,7 +12,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import read_duration
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import parse_score
-from hasim.core.cib.secrets import is_secret
+from hasim.core.cib.secrets import MASK, is_secret
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
@@ -21,6 +21,7 @@ from hasim.data import load_table, load_toml, split_toml
 from hasim.explain.mistakes.mistake import Mistake, Symptom
 from hasim.explain.remedies import RemedyChange, changes, cib_edits
 from hasim.explain.scheduling.what_if import keep_cib
+from hasim.replay.files.masking import is_public_parameter
 from hasim.simulator.linux.programs.real_names import is_within_one_edit
 from hasim.simulator.stack.support.settings import SETTINGS, SettingScope, SettingSupport, SettingUse
 from hasim.simulator.tools.crm.language.agents import FENCING_PARAMETERS
@@ -313,9 +314,9 @@ def _list_affected(cluster: WorkingSet, option: _Option, intended: _Option) -> f
 
 
 def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> RemedyChange:
-    """Return the change that deletes an option and sets the intended one. Operations and passwords get no command."""
+    """Return the change that deletes an option and sets the intended one. Operations and secrets get no command."""
     steps = []
-    if "operation" not in (option.place, intended.place) and not is_secret(intended.name):
+    if "operation" not in (option.place, intended.place) and _can_show_value(intended):
         if key != "option.value":  # A wrong value is simply overwritten.
             steps.append(_format_commands(f"remedy.delete-{option.place}", option))
         if key not in ("option.remove", "option.conflict"):  # In these cases, the intended option is already set.
@@ -327,6 +328,13 @@ def _build_fix(cib: Cib, option: _Option, intended: _Option, key: str) -> Remedy
     fields = {"wrong": option.name, "name": intended.name, "value": shown_value}
     change = RemedyChange(key, crm=lines[CRM], low=lines[LOW], pcs=lines[PCS], edit=keep_cib, fields=fields)
     return changes.adapt_changes([change], cib)[0]
+
+
+def _can_show_value(option: _Option) -> bool:
+    """Return whether a command may contain an option's value. A masked one would destroy the real value."""
+    if is_secret(option.name) or MASK in option.value:
+        return False
+    return option.place != "parameter" or is_public_parameter(option.name, option.value)
 
 
 def _format_commands(verb: str, option: _Option) -> dict[str, str]:

@@ -136,13 +136,24 @@ class _ValueMasker:
             return value
 
         # Of the rest, keep only the values that reveal nothing.
-        if value in self._node_names or parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value):
+        if value in self._node_names or _reveals_nothing(value):
             return value
         if name not in self._varying_parameters:
             return MASK
         # A rule can change this parameter, which restarts the resource, so different values need different masks.
         number = self._mask_numbers.setdefault(value, len(self._mask_numbers) + 1)  # Equal values share a number.
         return f"{MASK}{number}"
+
+
+def is_public_parameter(name: str, value: str) -> bool:
+    """Return whether an import keeps this value of an agent's parameter in any configuration."""
+    if name in LIST_PARAMETERS or name.startswith("pcmk_"):
+        return True
+    return _keep_first_word(value) == value if name in WORD_PARAMETERS else _reveals_nothing(value)
+
+
+def _reveals_nothing(value: str) -> bool:
+    return parse_boolean(value) is not None or _HARMLESS_VALUE.fullmatch(value) is not None
 
 
 def _is_setting(name: str) -> bool:
