@@ -18,6 +18,8 @@ from hasim.lab.libraries import LIBRARIES, PLOT_LIBRARIES, list_required_package
 from scripts import browser, jupyterlite
 from tests import support
 from tests.lab import interruptions, untrusted
+from tests.lab.e2e.test_backup import find_in_file_menu, wait_for_copies
+from tests.lab.e2e.test_download import download
 from tests.lab.lab_page import PAUSED_NOTICE, RESTART
 from tests.lab.lesson_update import check_update_keeps_work
 from tests.lab.terminal_pane import check_command_and_edit
@@ -221,6 +223,24 @@ def test_session_is_restored_after_restart_and_reload(site: jupyterlite.ServedSi
     page.wait_for_selector(".hasim-diagram:visible", timeout=4 * MINUTE_MS)
     assert page.locator(FAILED).count() == 0
     assert page.evaluate("history.length") == entries + 1  # The Back button leaves the lesson.
+
+
+@pytest.mark.exhaustive
+def test_copy_of_a_deleted_lesson_is_not_downloaded(site: jupyterlite.ServedSite, page: Any, tmp_path: Path) -> None:
+    page.goto(f"{site.address}/lab/index.html?path=en/01-failover.ipynb")
+    page.set_default_timeout(4 * MINUTE_MS)
+    page.wait_for_selector(".hasim-diagram")
+    page.wait_for_function(browser.READY)
+    browser.click(page, ".hasim-action-kill")
+    wait_for_copies(page, 1, '"changes"')
+    page.wait_for_function(browser.READY)
+    page.evaluate(SAVE)
+    page.goto(f"{site.address}/lab/index.html?path=en/00-index.ipynb&reset")
+    page.wait_for_selector(".hasim-backup-open")
+    page.wait_for_selector("#hasim-loading", state="detached")
+    assert download(find_in_file_menu(page, "download-work"), tmp_path).name == "hasim-lessons.zip"
+    page.evaluate("window.jupyterapp.serviceManager.contents.delete('en/01-failover.ipynb')")
+    assert download(find_in_file_menu(page, "download-work"), tmp_path).name == "00-index.ipynb"
 
 
 @pytest.mark.exhaustive

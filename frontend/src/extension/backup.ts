@@ -19,7 +19,7 @@ import { keepReplaced, type Outcome, type RestoreTarget, restoreNotebooks } from
 import { type CopyKey, deleteCopies, listCopies, readCopy, writeCopy } from "./backup_store";
 import type { Connection } from "./connection";
 import { getLanguage } from "./notebooks";
-import { getRealPath, getUser } from "./real_file";
+import { getLaunch, getRealPath, getUser } from "./real_file";
 import { getRecordState } from "./record_state";
 import type { LessonUpdater } from "./updates";
 
@@ -31,6 +31,10 @@ const DELETE_COMMAND = "hasim:delete-browser-copies";
 const backups = new Map<Widget, Backup>();
 const workRestored = new Signal<object, void>({});
 let isCopyingEnabled = true;
+
+function createKey(path: string, kernelId: string, fileTime: string): CopyKey {
+  return [getUser(), getRealPath(path), kernelId, Date.now(), fileTime, getLaunch()];
+}
 
 class Backup {
   private timer: number | undefined;
@@ -64,7 +68,7 @@ class Backup {
     this.timer = undefined;
     if (!isCopyingEnabled || this.panel.isDisposed || !hasWork(this.model)) return;
     const { path, contentsModel } = this.panel.context;
-    const key: CopyKey = [getUser(), getRealPath(path), this.kernelId, Date.now(), contentsModel?.last_modified ?? ""];
+    const key = createKey(path, this.kernelId, contentsModel?.last_modified ?? "");
     await writeCopy(key, this.model.toString()).catch(console.warn); // without storage, the download still works
   }
 
@@ -228,8 +232,7 @@ class Backup {
   private async keepCopy(path: string, content: INotebookContent): Promise<void> {
     if (!isCopyingEnabled || !hasWork(content)) return;
     const file = await this.app.serviceManager.contents.get(path, { content: false });
-    const key: CopyKey = [getUser(), getRealPath(path), UUID.uuid4(), Date.now(), file.last_modified];
-    await writeCopy(key, JSON.stringify(content));
+    await writeCopy(createKey(path, UUID.uuid4(), file.last_modified), JSON.stringify(content));
   }
 
   /** Have the kernel write the backup, because the server refuses hidden files. Outputs are large and hold no work. */

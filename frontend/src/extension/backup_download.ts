@@ -4,8 +4,9 @@ import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Contents } from "@jupyterlab/services";
 import { ARCHIVE_FOLDER, writeArchive } from "./backup_archive";
+import { askForLaunches } from "./backup_claim";
 import { hasWork, includesWork } from "./backup_content";
-import { checkCopies, type NotebookCopy, readLatestCopies, readServerLessons } from "./backup_copies";
+import { checkCopies, type NotebookCopy, readOwnCopies, readServerLessons } from "./backup_copies";
 import type { Connection } from "./connection";
 import { isIndex } from "./index_progress";
 
@@ -44,8 +45,9 @@ export async function downloadWork(
   contents: Contents.IManager,
 ): Promise<Download> {
   const { context } = panel;
+  await askForLaunches(panel);
   const onServer = await askServer(connection, contents, PathExt.dirname(context.path));
-  const copies = await readLatestCopies();
+  const copies = await readOwnCopies();
   for (const [path, file] of onServer ?? []) {
     const inBrowser = copies.get(path); // it counts only if it continues the work in the file
     if (!inBrowser || !includesWork(inBrowser.content, file.content)) copies.set(path, file);

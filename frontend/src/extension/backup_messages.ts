@@ -21,6 +21,10 @@ const en = {
   continue: "Continue",
   decline: "Start from the beginning",
   deleteCopy: "Delete this copy",
+  claimTitle: "Which of this work is yours?",
+  claim:
+    "This browser has work from earlier visits. On a shared computer, it may be someone else's. Select yours to include it in your progress and your download.",
+  confirm: "OK",
   deleteMenu: "Delete Work Saved in This Browser…",
   deleteTitle: "Delete the work saved in this browser?",
   deleteBody:
@@ -70,6 +74,10 @@ const ja: typeof en = {
   continue: "再開",
   decline: "最初から始める",
   deleteCopy: "このコピーを削除",
+  claimTitle: "自分の作業内容はどれですか？",
+  claim:
+    "以前の作業内容がブラウザに残っています。共用のコンピュータでは、ほかの人のものである可能性があります。自分のものを選ぶと、進捗とダウンロードに含まれます。",
+  confirm: "OK",
   deleteMenu: "ブラウザに保存した作業内容を削除…",
   deleteTitle: "ブラウザに保存した作業内容を削除しますか？",
   deleteBody:

@@ -13,7 +13,7 @@ import {
   includesWork,
   isCopyOf,
 } from "./backup_content";
-import { type NotebookCopy, readLatestCopies } from "./backup_copies";
+import { type NotebookCopy, readOfferedCopies } from "./backup_copies";
 import { saveNewNotebook } from "./notebooks";
 
 /** Where a notebook's work is now. `separate` means in a new file, and `newer` in the browser, which had later work. */
@@ -105,7 +105,7 @@ async function restoreNotebook(
 
 /** Restore notebooks one after the other, and return what became of each. */
 export async function restoreNotebooks(target: RestoreTarget, notebooks: SavedNotebook[]): Promise<Outcome[]> {
-  const copies = await readLatestCopies();
+  const copies = await readOfferedCopies();
   const outcomes: Outcome[] = [];
   for (const saved of notebooks) outcomes.push(await restoreNotebook(target, saved, copies));
   return outcomes;

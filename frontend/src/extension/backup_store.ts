@@ -6,9 +6,16 @@ const MAX_AGE_MS = 30 * 24 * 60 * 60 * 1000;
 
 /**
  * Each kernel has its own copy, so a fresh lesson or a forgotten tab cannot overwrite other work.
- * `fileTime` is the modification time of the file that the copy continues.
+ * `fileTime` is the modification time of the file that the copy continues. Earlier releases have stored no `launch`.
  */
-export type CopyKey = [user: string, path: string, kernelId: string, savedAt: number, fileTime: string];
+export type CopyKey = [
+  user: string,
+  path: string,
+  kernelId: string,
+  savedAt: number,
+  fileTime: string,
+  ...launch: string[],
+];
 
 const store = createStore("hasim", "notebooks");
 

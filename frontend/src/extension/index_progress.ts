@@ -3,7 +3,8 @@
 import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Contents } from "@jupyterlab/services";
-import { checkCopies, readLatestCopies } from "./backup_copies";
+import { askForLaunchesOnce } from "./backup_claim";
+import { checkCopies, readOwnCopies } from "./backup_copies";
 import type { Connection } from "./connection";
 import { isCodeCell } from "./notebooks";
 import { RECORD_KEY } from "./record_state";
@@ -17,8 +18,9 @@ export function isIndex({ context }: NotebookPanel): boolean {
 export async function sendProgress(panel: NotebookPanel, connection: Connection, contents: Contents.IManager) {
   if (panel.isDisposed || !isIndex(panel) || connection.isCutOff) return;
   const folder = PathExt.dirname(panel.context.path);
+  await askForLaunchesOnce(panel);
   await checkCopies(contents);
-  const records = [...(await readLatestCopies())]
+  const records = [...(await readOwnCopies())]
     .filter(([path]) => PathExt.dirname(path) === folder)
     .map(([, { content }]) => ({ ...(content.metadata[RECORD_KEY] as object), sessions: {}, attempts: {} }));
   connection.call("set_browser_records", records);

@@ -16,6 +16,9 @@ export const getUser = (): string => PageConfig.getOption("hubUser");
 export const isFolderTemporary = (): boolean =>
   isLite() || (!getUser() && /\/user\/[^/]+\/$/.test(PageConfig.getBaseUrl()));
 
+/** Return what tells this launch of Binder from the others, which may be other people's. It is empty elsewhere. */
+export const getLaunch = (): string => (isFolderTemporary() && !isLite() ? PageConfig.getBaseUrl() : "");
+
 /** Return a path that differs between the servers that use one port in turn, unless they serve the same folder. */
 export const getRealPath = (path: string): string =>
   isFolderTemporary() ? path : `${PageConfig.getOption("serverRoot")}/${path}`;

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.browser
 
 INDEX, FIRST, SECOND = "00-index.ipynb", "01-failover.ipynb", "02-status-and-logs.ipynb"
 QUIZZES = {FIRST: "failover/one-more", SECOND: "screens/truth"}
-OUTCOMES = ".hasim-backup-outcomes li"
+OUTCOMES, CLAIM = ".hasim-backup-outcomes li", ".hasim-backup-claim"
 SHOWS_PROGRESS = """(count) => {
   const texts = [...window.jupyterapp.shell.currentWidget.node.querySelectorAll("td")].map((cell) => cell.innerHTML);
   return texts.length > 0 && texts.filter((text) => text.startsWith("<strong>")).length === count;
@@ -115,7 +115,10 @@ def test_two_lessons_survive_the_loss_of_the_server_and_are_graded(lab_page: Lab
     assert grade(archive) == expected
 
     with launch(lab_page, tmp_path / "same-site", f"notebooks/en/{INDEX}", port) as same_site:
+        same_site.page.check(f"{CLAIM} input")
+        same_site.page.click(".jp-Dialog .jp-mod-accept")
         wait_for_progress(same_site.page, 2)
+        assert grade(download(find_in_file_menu(same_site.page, "download-work"), tmp_path / "claimed")) == expected
         same_site.page.close()
 
     with launch(lab_page, tmp_path / "other-site", f"en/{INDEX}") as other:
@@ -145,6 +148,27 @@ def test_two_lessons_survive_the_loss_of_the_server_and_are_graded(lab_page: Lab
         assert page.locator(OUTCOMES, has_text="already up to date").count() == 2
     shutil.copytree(folder, tmp_path / "class" / "hasim-lessons", ignore=shutil.ignore_patterns(INDEX))
     assert grade(tmp_path / "class") == expected
+
+
+@pytest.mark.exhaustive
+def test_work_of_another_launch_counts_only_if_it_is_claimed(lab_page: LabPage, tmp_path: Path) -> None:
+    port = browser.find_free_port()
+    with launch(lab_page, tmp_path / "first", f"en/{FIRST}", port) as first:
+        answer_quiz(first, FIRST)
+        wait_for_copies(first.page, 1, '"done:01')
+        first.page.close()
+    with launch(lab_page, tmp_path / "stranger", f"en/{INDEX}", port) as stranger:
+        page = stranger.page
+        stranger.wait_for_text(CLAIM, "01-failover")
+        stranger.save_screenshot("download-claim")
+        page.click(".jp-Dialog .jp-mod-accept")
+        wait_for_progress(page, 0)
+        find_in_file_menu(page, "download-work").click()
+        assert download(page.locator(".jp-Dialog .jp-mod-accept"), tmp_path).name == INDEX
+    page.locator(f"{NOTICE} button").click()
+    page.check(f"{CLAIM} input")
+    with ZipFile(download(page.locator(".jp-Dialog .jp-mod-accept"), tmp_path)) as archive:
+        assert archive.namelist() == [f"hasim-lessons/en/{FIRST}"]
 
 
 @pytest.mark.exhaustive
