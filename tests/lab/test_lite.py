@@ -19,7 +19,7 @@ from scripts import browser, jupyterlite
 from tests import support
 from tests.lab import interruptions, untrusted
 from tests.lab.e2e.test_backup import find_in_file_menu, wait_for_copies
-from tests.lab.e2e.test_download import download
+from tests.lab.e2e.test_download import OPEN, download
 from tests.lab.lab_page import PAUSED_NOTICE, RESTART
 from tests.lab.lesson_update import check_update_keeps_work
 from tests.lab.terminal_pane import check_command_and_edit
@@ -235,9 +235,9 @@ def test_copy_of_a_deleted_lesson_is_not_downloaded(site: jupyterlite.ServedSite
     wait_for_copies(page, 1, '"changes"')
     page.wait_for_function(browser.READY)
     page.evaluate(SAVE)
-    page.goto(f"{site.address}/lab/index.html?path=en/00-index.ipynb&reset")
-    page.wait_for_selector(".hasim-backup-open")
-    page.wait_for_selector("#hasim-loading", state="detached")
+    page.evaluate("window.jupyterapp.shell.currentWidget.dispose()")
+    page.evaluate(OPEN, "en/00-index.ipynb")
+    page.wait_for_selector(".hasim-backup-open:visible")
     assert download(find_in_file_menu(page, "download-work"), tmp_path).name == "hasim-lessons.zip"
     page.evaluate("window.jupyterapp.serviceManager.contents.delete('en/01-failover.ipynb')")
     assert download(find_in_file_menu(page, "download-work"), tmp_path).name == "00-index.ipynb"
