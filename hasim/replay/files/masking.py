@@ -218,9 +218,7 @@ def mask_inputs(
     """
     inputs = _map_texts(inputs, truncate_hashes)
     spans_by_text = _locate_secrets(inputs)
-    variables = {match[1] or match[2] for text in spans_by_text for match in _ASSIGNMENT.finditer(text)}
-    found = dict.fromkeys(text[start:end] for text, spans in spans_by_text.items() for start, end in spans)
-    values = [value for value in found if value not in public and not _is_reference(value, variables)]
+    values = [value for value in _list_secrets(spans_by_text) if value not in public]
     if not values:
         return list(inputs)
     checksums = {checksum for text in spans_by_text for checksum in find_checksums(text)}
@@ -255,6 +253,13 @@ def mask_inputs(
         problem = f"the result of input {reached + 1} depends on a value that looks like a password"
         raise SessionError(f"{problem}; share the session file instead")
     return masked
+
+
+def _list_secrets(spans_by_text: Mapping[str, list[Span]]) -> list[str]:
+    """List the distinct values of the spans in order, except those that only refer to a secret."""
+    variables = {match[1] or match[2] for text in spans_by_text for match in _ASSIGNMENT.finditer(text)}
+    found = dict.fromkeys(text[start:end] for text, spans in spans_by_text.items() for start, end in spans)
+    return [value for value in found if not _is_reference(value, variables)]
 
 
 def _is_reference(value: str, variables: Collection[str]) -> bool:
