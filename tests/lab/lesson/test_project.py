@@ -56,6 +56,20 @@ def test_learner_cluster_persists_and_is_graded() -> None:
 
 
 @pytest.mark.exhaustive
+def test_card_says_why_no_report_was_created() -> None:
+    with open_kernel(read_code_cells("en", "10-final-project")) as lesson:
+        lesson.run("start", "cluster")
+        lesson.session.run("node1", "echo password=CANARY | grep CAN")
+        for milestone in ("fencing", "website"):
+            open_step(lesson, milestone).show_solution()
+        lesson.run_source("hand-in", f"panel = {lesson.cells['exercise-acceptance']}")
+        panel = lesson.shell.user_ns["panel"]
+        assert panel.check().done
+        panel.create_report()
+        assert "No report was created" in panel.card.html
+
+
+@pytest.mark.exhaustive
 def test_solution_that_does_not_fit_keeps_own_cluster_as_branch() -> None:
     with open_kernel(read_code_cells("en", "10-final-project")) as lesson:
         lesson.run("start")
