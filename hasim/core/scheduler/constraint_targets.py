@@ -41,6 +41,15 @@ def list_members(cluster: WorkingSet, resource_set: Element) -> list[Resource]:
     return [resource for reference in resource_set.all("resource_ref") for resource in resolve(cluster, reference.id)]
 
 
+def can_expand_sets(cluster: WorkingSet, constraint: Element) -> bool:
+    """Return whether the tags and templates in a constraint's sets stand for their members.
+
+    If one name stands for nothing, as an unused template does, all of them count as unknown resources.
+    """
+    references = (each for child in iter_sets(cluster, constraint) for each in child.all("resource_ref"))
+    return all(resolve(cluster, reference.id) for reference in references)
+
+
 def iter_sets(cluster: WorkingSet, constraint: Element) -> Iterator[Element]:
     """Yield the resource sets of a constraint."""
     for child in constraint.all("resource_set"):

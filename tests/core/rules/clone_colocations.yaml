@@ -864,3 +864,46 @@ a colocation adds nothing to the promotion score of a group whose first member i
       a:1: n1=-INFINITY n2=-INFINITY
       b:1: n1=-INFINITY n2=-INFINITY
       grp:0 promotion: n1=-1
+
+each member of a group that is not collocated adds to the promotion score:
+  config: |
+    clone a-clone a meta promotable=true
+    group grp b c meta collocated=false resource-stickiness=1000
+    colocation a-with-grp 100: a-clone:Promoted grp
+  status:
+    n1: a, master-a=10
+    n2: a, b, c, master-a=5
+  expect:
+    summary:
+      - Promote a:1 ( Unpromoted -> Promoted n2 )
+    scores:
+      b: n1=0 n2=1000
+      c: n1=0 n2=1000
+      a:0: n1=11 n2=0
+      a:1: n1=-INFINITY n2=6
+      a:0 promotion: n1=10
+      a:1 promotion: n2=205
+  changed_since_2_1_5: [summary, scores]
+
+a promoted group that is not collocated gets a colocation's score for each member:
+  config: |
+    group grp a b meta collocated=false
+    clone grp-clone grp meta promotable=true
+    location c-on-n2 c 1000: n2
+    colocation grp-with-c 100: grp-clone:Promoted c
+  status:
+    n1: a, b, master-a=10, master-b=10
+    n2: a, b, c, master-a=5, master-b=5
+  expect:
+    summary:
+      - Promote a:1 ( Unpromoted -> Promoted n2 )
+      - Promote b:1 ( Unpromoted -> Promoted n2 )
+    scores:
+      c: n1=0 n2=1000
+      a:0: n1=1 n2=0
+      b:0: n1=1 n2=0
+      a:1: n1=0 n2=1
+      b:1: n1=0 n2=1
+      grp:0 promotion: n1=20
+      grp:1 promotion: n2=210
+  changed_since_2_1_5: [summary, scores]

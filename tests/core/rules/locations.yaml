@@ -176,6 +176,18 @@ a constraint on a template applies to each resource that uses it:
       a: n1=0 n2=10
       b: n1=0 n2=0
 
+a set ends at an unused template:
+  config: |
+    rsc_template base Dummy
+    location on-n2 { a base b } 10: n2
+  expect:
+    summary:
+      - Start a ( n2 )
+      - Start b ( n1 )
+    scores:
+      a: n1=0 n2=10
+      b: n1=0 n2=0
+
 a rule scores only the nodes that match:
   config: |
     node n3

@@ -257,3 +257,34 @@ an ordering with an unused template is ignored:
       - Start a ( n1 )
     graph:
       - a start n1
+
+an ordering ends before a set with an unused template:
+  config: |
+    rsc_template base Dummy
+    order chain a b ( base ) c d
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n2 )
+      - Start c ( n1 )
+      - Start d ( n2 )
+    graph:
+      - a start n1
+      - b start n2 <- a start n1
+      - c start n1
+      - d start n2
+
+an unused template also disables the tags in an ordering's sets:
+  config: |
+    rsc_template base Dummy
+    tag both b c
+    order chain ( a ) ( both ) ( base )
+  expect:
+    summary:
+      - Start a ( n1 )
+      - Start b ( n2 )
+      - Start c ( n1 )
+    graph:
+      - a start n1
+      - b start n2
+      - c start n1

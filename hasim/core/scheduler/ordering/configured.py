@@ -27,7 +27,7 @@ from hasim.core.scheduler.actions.flags import (
     THEN_IMPLIES_FIRST,
     UNRUNNABLE_FIRST_BLOCKS,
 )
-from hasim.core.scheduler.constraint_targets import find_resource, iter_sets, list_members, resolve
+from hasim.core.scheduler.constraint_targets import can_expand_sets, find_resource, iter_sets, list_members, resolve
 
 if TYPE_CHECKING:
     from hasim.core.cib.element import Element
@@ -233,7 +233,11 @@ def _read_set(plan: ActionPlan, element: Element) -> _ResourceSet:
 def _order_sets(plan: ActionPlan, element: Element, kind: OrderKind, *, symmetric: bool) -> None:
     """Order the members within each resource set, and each set after the previous one."""
     previous: _ResourceSet | None = None
+    is_expanded = can_expand_sets(plan.cluster, element)
     for child in iter_sets(plan.cluster, element):
+        resources = (find_resource(plan.cluster, reference.id) for reference in child.all("resource_ref"))
+        if not is_expanded and None in resources:
+            return  # The ordering ends before the first set with an unknown resource (`unpack_order_set`).
         resource_set = _read_set(plan, child)
         if not resource_set.members:
             continue

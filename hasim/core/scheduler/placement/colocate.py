@@ -114,8 +114,7 @@ def _apply_to_group(group: Group, primary: Resource, colocation: Colocation) -> 
         return apply_colocation(group.children[0], primary, colocation)
     # A group whose members may run apart can take part only in a colocation below INFINITY.
     if colocation.score < INFINITY:
-        for member in group.children:
-            apply_colocation(member, primary, colocation)
+        return sum(apply_colocation(member, primary, colocation) for member in group.children)
     return 0
 
 
@@ -127,8 +126,7 @@ def _colocate_with_group(dependent: Resource, group: Group, colocation: Colocati
         member = group.children[-1 if colocation.score >= INFINITY else 0]
         return apply_colocation(dependent, member, colocation)
     if colocation.score < INFINITY:
-        for member in group.children:
-            apply_colocation(dependent, member, colocation)
+        return sum(apply_colocation(dependent, member, colocation) for member in group.children)
     return 0
 
 

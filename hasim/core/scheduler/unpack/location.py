@@ -15,7 +15,7 @@ from hasim.core.cib.score import INFINITY, add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.resource import Bundle, Clone, Group, Primitive, Resource
 from hasim.core.roles import Role
-from hasim.core.scheduler.constraint_targets import iter_sets, list_members, resolve
+from hasim.core.scheduler.constraint_targets import can_expand_sets, find_resource, iter_sets, resolve
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.upgrade import upgrade_location
 from hasim.core.scheduler.working_set import WorkingSet
@@ -65,9 +65,13 @@ def _iter_targets(cluster: WorkingSet, element: Element) -> Iterator[_Target]:
     elif pattern is not None:
         yield from match_pattern(cluster, pattern)
     else:
+        is_expanded = can_expand_sets(cluster, element)
         for resource_set in iter_sets(cluster, element):
-            for resource in list_members(cluster, resource_set):
-                yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
+            for reference in resource_set.all("resource_ref"):
+                if not is_expanded and find_resource(cluster, reference.id) is None:
+                    return  # The constraint ends at the first unknown resource (`unpack_location_set`).
+                for resource in resolve(cluster, reference.id):
+                    yield _Target(resource, resource_set.get("role"), resource_set.get("score"))
 
 
 def match_pattern(cluster: WorkingSet, pattern: str) -> Iterator[_Target]:
