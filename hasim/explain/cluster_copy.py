@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from hasim.core.resource import Primitive
@@ -150,6 +150,14 @@ def run_until(world: World, time_ms: int, *, should_settle: bool = False) -> Tri
         if should_settle:
             settle(sim, quick=True)
     return Trial(sim.freeze(), has_succeeded=True)
+
+
+def continue_trial(trial: Trial, time_ms: int) -> Trial:
+    """Return a trial that has lasted at least until a simulated time, with the records of its whole duration."""
+    if trial.world.time >= time_ms:
+        return trial
+    later = run_until(trial.world, time_ms, should_settle=True).world
+    return replace(trial, world=replace(later, records=(*trial.world.records, *later.records)))
 
 
 def repair_network(world: World) -> World:

@@ -20,6 +20,7 @@ from hasim.explain.advice.try_side_effects import assess_trial, list_restarts
 from hasim.explain.cluster_copy import (
     Trial,
     TrialStep,
+    continue_trial,
     find_promoted,
     list_leaves,
     list_mistakes,
@@ -145,12 +146,18 @@ class RepairTester:
 
         Of `resource` itself, only an interruption or a change of role counts.
         """
-        baseline = self._run(())
+        baseline, trial = self._align_with_baseline(trial)
         assessment = assess_trial(baseline, trial, resource, self._lang)
         own_primitives = {leaf.configured_id for leaf in list_leaves(self._world, resource)}
         ignored = own_primitives.difference(assessment.interrupted)
         effects = find_side_effects(_read_placement(baseline.world), _read_placement(trial.world), ignored)
         return replace(remedy, effects=(*effects, *list_restarts(baseline, trial)), assessment=assessment)
+
+    def _align_with_baseline(self, trial: Trial) -> tuple[Trial, Trial]:
+        """Return the trial that changes nothing and the given one, at the same time, so that both meet a timer."""
+        baseline = self._run(())
+        end_ms = max(baseline.world.time, trial.world.time)
+        return continue_trial(baseline, end_ms), continue_trial(trial, end_ms)
 
     def _try_until_manual(self, remedy: Remedy) -> list[Remedy]:
         """Try the steps before a remedy's first manual step.

@@ -124,6 +124,19 @@ def test_moving_an_address_lists_the_switchover() -> None:
     assert effect.describe() == f"db is demoted on {primary} and promoted on {other}"
 
 
+@pytest.mark.parametrize("seconds", [90, 102, 108, 114])
+def test_move_after_a_failure_timeout_is_no_side_effect(seconds: int) -> None:
+    cluster = Cluster(2)
+    cluster.add_resource("other", preferred_node="node1", migration_threshold=1, failure_timeout=120)
+    cluster.add_resource("web", start_time=20)
+    run(cluster, ["crm resource stop web"])
+    cluster.kill("other")
+    cluster.wait(seconds)
+    assert cluster.running()["other"] == ["node2"]
+    (offer,) = cluster.remedies("web")
+    assert offer.effects == ()
+
+
 def test_command_waits_only_if_pasting_would_change_the_result() -> None:
     session = Session("tutorial")
     assert session.remedies("httpd", "node2")[0].commands[0] == "crm --wait resource move web node2 force"
