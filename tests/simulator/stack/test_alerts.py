@@ -43,6 +43,21 @@ def test_alerts_report_local_operations_and_lost_nodes() -> None:
     )
 
 
+# As on real nodes with Pacemaker 2.1.5. Without a pause, it is a race, and three of four starts reported the peer.
+@pytest.mark.parametrize(("pause", "own_alerts"), [(0, ["node node1 member"]), (10, [])])
+def test_starting_node_reports_only_peers_that_join_after_its_controller_started(
+    pause: int, own_alerts: list[str]
+) -> None:
+    session = create_alert_cluster("pcs alert create path=/usr/local/bin/tell")
+    session.run("node2", "systemctl stop pacemaker corosync")
+    session.settle()
+    session.run("node2", f"systemctl start corosync; sleep {pause}; systemctl start pacemaker")
+    session.settle()
+    first, second = (run_command(session, "cat /var/log/events", node).splitlines() for node in session.nodes)
+    assert [" ".join(line.split()) for line in first] == ["node node2 lost", "node node2 member"]
+    assert [" ".join(line.split()) for line in second] == own_alerts
+
+
 def test_select_filters_alerts() -> None:
     select = "select attributes { color }"
     session = create_alert_cluster(f'crm configure alert a "/usr/local/bin/tell" {select}', DUMMY)
