@@ -12,6 +12,7 @@ import pytest
 from hasim.i18n import LANGUAGES
 from hasim.importers import parse_config
 from hasim.session import Session
+from hasim.simulator.stack.status.records import FenceSuccessRecord
 
 pytestmark = pytest.mark.slow
 
@@ -105,6 +106,25 @@ def test_remote_shutdown_drains_node_and_reconnects_later() -> None:
     session.run("web1", "systemctl start pacemaker_remote")
     assert get_agreed_nodes(apply_and_settle(session), "app") == ["node1"]
     assert get_agreed_nodes(apply_and_settle(session, {"wait": 901}), "app") == ["web1"]
+
+
+def test_remote_node_that_was_never_connected_is_not_fenced_forever() -> None:
+    switch = 'stonith:fence_apc params ip=192.168.0.250 username=apc password=apc pcmk_host_map="web1:3"'
+    fenced = REMOTE.replace("stonith-enabled=false", "stonith-enabled=true")
+    session = Session("two-servers", remotes=["web1"], configure=f"{fenced}primitive switch {switch}")
+    session.run("node1", "pcs cluster stop --all")
+    session.apply({"fault": "broken", "node": "web1", "keep_bmc": True})
+    session.run("node1", "pcs cluster start --all")
+    session.apply({"wait": 300})
+    fenced_nodes = [record.node for record in session.world.records if isinstance(record, FenceSuccessRecord)]
+    assert fenced_nodes == ["web1", "web1"]  # The connection fails to start on each of the two nodes.
+
+
+def test_probe_restores_the_lost_state_of_a_remote_node() -> None:
+    session = Session("two-servers", remotes=["web1"], configure=REMOTE)
+    session.run("node1", """cibadmin --delete --xml-text '<node_state id="web1"/>'""")
+    apply_and_settle(session, {"at": "node1", "run": "crm_attribute --name any --update 1"})
+    assert get_agreed_nodes(session, "app") == ["web1"]
 
 
 def test_guest_node_follows_virtual_machine_lifecycle() -> None:

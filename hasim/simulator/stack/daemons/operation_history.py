@@ -222,9 +222,16 @@ def _store_history(
             histories[resource] = history
         set_controller(sim, node, history=histories)
     node_id = get_node_id(sim, node)
+
+    def edit(section: Element) -> Element:
+        # A remote node has no state if the CIB of a restarted node has replaced the one in which it was announced.
+        if host != node and history is not None:
+            section = status_edits.add_remote_state(section, node)
+        return status_edits.put_resource(section, node_id, resource, history, state)
+
     # A controller that has not joined yet reports its whole history when it does.
     if sim.stacks[host].cib is not None and controller.joined:
-        update_status(sim, host, lambda section: status_edits.put_resource(section, node_id, resource, history, state))
+        update_status(sim, host, edit)
 
 
 def drop_history(sim: Simulation, node: str, resource: str) -> None:

@@ -33,6 +33,13 @@ def put_state(status: Element, node_id: str, values: Mapping[str, str | None]) -
     return status if old is not None and old.attributes == new.attributes else _replace_child(status, old, new)
 
 
+def add_remote_state(status: Element, node: str) -> Element:
+    """Create the state of a Pacemaker Remote node if it is missing, as an update does (`create_node_state_update`)."""
+    if find_node_state(status, node) is not None:
+        return status
+    return status.with_child(Element("node_state", {"remote_node": "true", "id": node, "uname": node}))
+
+
 def drop_state(status: Element, node_id: str) -> Element:
     """Remove a node's state."""
     old = find_node_state(status, node_id)

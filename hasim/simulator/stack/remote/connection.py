@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from hasim.core.cib import Element
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
+from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.agents.ocf import ERROR, OK
 from hasim.simulator.stack.daemons import attributes, daemon_state, events, status_edits
@@ -22,6 +23,7 @@ from hasim.simulator.stack.daemons.controller import (
 from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.operation_history import get_history, store_result
 from hasim.simulator.stack.daemons.transition_engine import abort, fail_actions_on, schedule_recheck
+from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.stack.remote import daemon
 from hasim.simulator.stack.remote.router_node import is_linked, is_remote
 from hasim.simulator.stack.status.records import JoinRecord, NodeLossRecord
@@ -139,10 +141,9 @@ def mark_node_up(sim: Simulation, host: str, node: str) -> None:
         "crm-debug-origin": "remote_node_up",
         "node_fenced": "0",
     }
-    new_state = Element("node_state", {"remote_node": "true", "id": node, "uname": node})
 
     def edit(section: Element) -> Element:
-        status = section if status_edits.find_node_state(section, node) is not None else section.with_child(new_state)
+        status = status_edits.add_remote_state(section, node)
         # The history of resources with a shutdown lock is kept.
         locked = status_edits.find_locked_histories(status, node) if is_shutdown_lock_enabled(sim, host) else {}
         cleared = _clear_node_state(status, node)
@@ -186,11 +187,19 @@ def record_fencing(sim: Simulation, dc: str, node: str) -> bool:
 
     The connection is dropped immediately, without waiting for the next monitor to detect the loss.
     """
-    state = status_edits.find_node_state(get_cib(sim, dc).status, node)
-    if state is None or not is_remote(state):
+    cib = get_cib(sim, dc)
+    state = status_edits.find_node_state(cib.status, node)
+    # A node has no state until it has been connected.
+    is_configured = any(primitive.id == node and is_connection(primitive) for primitive in list_primitives(cib))
+    if not (is_configured if state is None else is_remote(state)):
         return False
     values = {"node_fenced": str(int(sim.now)), "crm-debug-origin": "send_stonith_update"}
-    update_status(sim, dc, lambda section: status_edits.put_state(_clear_node_state(section, node), node, values))
+
+    def edit(section: Element) -> Element:
+        cleared = _clear_node_state(status_edits.add_remote_state(section, node), node)
+        return status_edits.put_state(cleared, node, values)
+
+    update_status(sim, dc, edit)
     for host in list_controllers(sim, dc):
         _mark_broken(sim, host, node)
     return True
