@@ -4,7 +4,8 @@
 
 The failures are unrealistically frequent, so that the histories reach the rare states. The exit status is 1 if a
 difference exceeds three standard errors. The figures in ``docs/explanation/accuracy.md`` are from 600 histories of the
-designs with a threshold of 1 or 2, from 100 of the four designs after those, and from 150 of the others.
+designs with a threshold of 1 or 2 or a remote node, from 100 of the four designs after the thresholds, and from 150 of
+the others.
 """
 
 from __future__ import annotations
@@ -129,11 +130,8 @@ DESIGNS = {
         "Promotable PostgreSQL (lesson 12)", partial(solve_task, "clones/follow"), NODES | {"node_mttf": 20 * DAY}
     ),
     "apache": Design("Apache and its address (lesson 1)", partial(Session, "tutorial"), PARTITIONS),
+    "remote": Design("Remote node, no fencing (lesson 19)", partial(solve_task, "remote/reconnect"), NODES),
 }
-KNOWN_DIFFERENCES = {
-    "remote": Design("Remote node, no fencing (lesson 19)", partial(solve_task, "remote/reconnect"), NODES)
-}
-"""Designs whose result depends on the moment of a failure. They are compared only on request."""
 
 
 def compare(design: Design, history_count: int) -> Agreement:
@@ -151,12 +149,12 @@ def main() -> int:
     """Print one row for each design."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--histories", type=int, default=150)
-    parser.add_argument("designs", nargs="*", metavar="DESIGN", help=", ".join(DESIGNS | KNOWN_DIFFERENCES))
+    parser.add_argument("designs", nargs="*", metavar="DESIGN", help=", ".join(DESIGNS))
     arguments = parser.parse_args()
     print("| Design | Failures | Computed | Histories | Difference in standard errors |\n|---|---|--:|--:|--:|")
     deviations = []
     for name in arguments.designs or DESIGNS:
-        design = (DESIGNS | KNOWN_DIFFERENCES)[name]
+        design = DESIGNS[name]
         agreement = compare(design, arguments.histories)
         kinds = {
             "node_mttf": "nodes",

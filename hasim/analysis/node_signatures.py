@@ -17,6 +17,7 @@ from hasim.core.cib import Element
 from hasim.replay.history.state_sampling import StateSample
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.stack import World
+from hasim.simulator.stack.daemons.status_edits import find_node_state
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
 _TRANSIENT_DIRECTORIES: Final = (
@@ -52,6 +53,7 @@ class SignatureReader:
                 frozenset(item for item in roles.items() if item[0] not in sample.catalog.fence_devices),
                 frozenset((name, count) for (name, host), count in counts.items() if host == node),
                 _read_membership(world, node),
+                _read_remote_history(world, node),
                 self._read_configuration(world, node),
                 self._read_runtime_settings(world, node),
                 self._read_files(world, node),
@@ -103,6 +105,19 @@ def _read_membership(world: World, node: str) -> Hashable:
     corosync, controller = world.stacks[node].corosync, world.stacks[node].controller
     votes = corosync and (len(corosync.members), corosync.expected, corosync.quorate, corosync.waiting)
     return votes, controller and controller.dc == node
+
+
+def _read_remote_history(world: World, node: str) -> Hashable:
+    """Return the entries of a remote node's operation history in their order, or None for a cluster node.
+
+    A lost connection fails each monitor with the call ID and the time of its last success. The order of the two
+    entries then decides whether the scheduler sees a failure, which blocks the resource unless the node is fenced.
+    """
+    cib = get_current_cib(world) if world.stacks[node].disk is None else None
+    state = find_node_state(cib.status, node) if cib else None
+    if state is None:
+        return None
+    return tuple((entry.id, entry.get("rc-code")) for entry in state.walk() if entry.tag == "lrm_rsc_op")
 
 
 def _read_replica(world: World, node: str, resource: str, nodes: Sequence[str]) -> Hashable:

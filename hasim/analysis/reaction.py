@@ -15,8 +15,10 @@ from hasim.replay.log.admin_node import read_resources
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.events import UnitRestartDue
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.events import RecheckDue
+from hasim.simulator.stack.daemons.transition_engine import schedule_cached
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -189,9 +191,22 @@ def measure_time_to_rest(world: World, changed_at: int, sampler: StateSampler) -
     awaited = _list_awaited_monitors(world, changed_at)
     if rechecks := sim.list_pending(RecheckDue):
         timers = list_failure_timers(world, sampler.sample(world))
-        if any(timer.timeout <= SHORT_TIMEOUT_SECONDS or timer.remaining <= 0 for timer in timers):
+        expires_soon = any(timer.timeout <= SHORT_TIMEOUT_SECONDS or timer.remaining <= 0 for timer in timers)
+        if expires_soon or _is_recovery_postponed(sim, rechecks[0].node):
             awaited.append(rechecks[0].time)
     return max((min(awaited) - world.time) / 1000, _WAIT_SECONDS) if awaited else 0
+
+
+def _is_recovery_postponed(sim: Simulation, dc: str) -> bool:
+    """Return whether the next recheck will act on a resource, as after the loss of a remote node without fencing."""
+    stack = sim.stacks[dc]
+    if stack.controller is None or stack.cib is None:
+        return False
+    # After failed fencing or in a crash loop, each recheck only repeats an attempt that has already failed.
+    if stack.controller.fence_failures or list_crash_loops(sim):
+        return False
+    decision = schedule_cached(stack.cib, int(sim.now), get_timezone(sim.timezone))
+    return any(row.runnable for row in decision.summary.resources)
 
 
 def _list_awaited_monitors(world: World, changed_at: int) -> list[int]:

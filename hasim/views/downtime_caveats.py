@@ -54,8 +54,6 @@ def list_design_caveats(row: DowntimeRow, resource: str | None, lang: str) -> It
         yield translate("downtime.caveat.unmanaged", lang)
     if any(element.tag == "date_expression" for element in cib.configuration.walk()):
         yield translate("downtime.caveat.date_rules", lang)
-    if any(world.stacks[node].remoted for node in world.nodes):  # A node runs Pacemaker Remote.
-        yield translate("downtime.caveat.remote", lang)
     if _depends_on_fence_race(row):
         yield translate("downtime.caveat.fence_race", lang)
     yield from _explain_largest_cause(row, lang)

@@ -619,10 +619,19 @@ def test_history_with_too_many_failures_is_refused() -> None:
 @pytest.mark.slow
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    "name", ["fencing", "threshold", "qdevice", "drbd", "loop", "loop-threshold", "group", "slow-start"]
+    "name", ["fencing", "threshold", "qdevice", "drbd", "loop", "loop-threshold", "group", "slow-start", "remote"]
 )
 def test_random_histories_agree(name: str) -> None:
     assert abs(compare(DESIGNS[name], history_count=25).deviation) < 3
+
+
+@pytest.mark.slow
+def test_remote_node_without_fencing_agrees_with_recorded_histories() -> None:
+    design = DESIGNS["remote"]
+    result = design.build().expected_downtime(duration=30 * DAY, **design.rates)
+    # The mean of 600 histories, with two standard errors. Without the recheck, the result is twice as high, and
+    # without the order of the operation history, a third lower.
+    assert result.summary()["downtime"][0] == pytest.approx(44.2 * HOUR, abs=3 * HOUR)
 
 
 @pytest.mark.slow
