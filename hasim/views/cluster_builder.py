@@ -130,7 +130,7 @@ def build_cluster_view(source: ViewSource) -> ClusterView:
     for cached_world, cached_view in tuple(_RECENT):
         if cached_world is world:
             return cached_view
-    view = _collect_world(world)
+    view = collect_world_view(world)
     _RECENT.append((world, view))
     return view
 
@@ -151,8 +151,8 @@ def _collect_cib(cib: Cib) -> ClusterView:
     return ClusterView(tuple(nodes), tuple(resources), has_network=False, scheduler_input=current)
 
 
-def _collect_world(world: World) -> ClusterView:
-    """Return the view of a world, which has both the reported and the actual state."""
+def collect_world_view(world: World) -> ClusterView:
+    """Return the view of a world, which has both the reported and the actual state, without using the cache."""
     reports = _read_reports(world)
     current = find_scheduler_input(world)
     cib = cluster_status.get_current_cib(world)

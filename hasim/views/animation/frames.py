@@ -34,7 +34,7 @@ from hasim.views.captions.keys import ClaimKey
 from hasim.views.captions.narrative import Narrative, build_narrative, locate_resources
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, format_sentences, select_fitting
 from hasim.views.cluster import MEMBER_STATES, ClusterView, InstanceView
-from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.cluster_builder import build_cluster_view, collect_world_view
 from hasim.views.diagram.data import FrameData
 from hasim.views.diagram.serialize import serialize_view
 
@@ -258,7 +258,8 @@ class _Replay:
     def _build_view(self, world: World) -> ClusterView:
         """Return the view of a world, building it only once."""
         if id(world) not in self._views:
-            self._views[id(world)] = world, build_cluster_view(world)  # The reference keeps the ID unique.
+            # Caching these views would push out those of the step's two ends, which are needed again.
+            self._views[id(world)] = world, collect_world_view(world)  # The reference keeps the ID unique.
         _, view = self._views[id(world)]
         return view
 
@@ -288,7 +289,7 @@ class _Replay:
             token_loss = find_token_loss(world, view, next_time)
             if token_loss:
                 loss_claim, later_world = token_loss
-                yield loss_claim, build_cluster_view(later_world)
+                yield loss_claim, collect_world_view(later_world)
 
 
 def _add_events(
