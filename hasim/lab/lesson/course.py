@@ -18,6 +18,7 @@ from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
 from hasim.lab.lesson.follower import LessonFollower, register_cell_hook
 from hasim.lab.model.score_subject import follow_constraints
+from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.notebook import find_variable_name
 from hasim.replay.files.autosave_journal import has_same_start
 from hasim.session import Session, SessionError
@@ -72,6 +73,7 @@ def start_lesson(lesson: int | str, *, lang: str | None = None, tools: str | Non
     return _display(open_lesson(entry, edition))
 
 
+@pause_garbage_collection()
 def open_lesson(lesson: Lesson, edition: Edition, *, has_checkpoints: bool = True) -> Board:
     """Make a lesson the kernel's current one, and return the Board of its initial cluster."""
     OPEN_NOTEBOOK.edition = edition

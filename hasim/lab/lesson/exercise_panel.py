@@ -29,6 +29,7 @@ from hasim.lab.board import Board
 from hasim.lab.card_progress import CardProgress
 from hasim.lab.dock import DOCK
 from hasim.lab.lesson.task_card import TaskCard, list_attempts, mark_goals, render_inputs
+from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     CardAction,
@@ -252,6 +253,7 @@ class ExercisePanel:
         start.reset()
         return self.exercise.list_choices(start)
 
+    @pause_garbage_collection()
     def _create_board(self) -> Board:
         title = self.exercise.title.render(self.lang).partition(":")[0]
         return Board(self.exercise.setup.create_session(self.lang, self.exercise.name), lang=self.lang, title=title)
