@@ -127,7 +127,7 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
     while match := _NAME.search(text, position):
         assigned_name, option_name = match.groups()
         name, position = assigned_name or option_name, match.end()
-        if not is_secret(name) or _is_end_of_prompt(text, position):
+        if not is_secret(name) or _is_end_of_prompt(text, position) or _is_corosync_timeout(match):
             continue
         is_expansion = text.endswith("${", 0, match.start())
         # The last group of this match is the value without its quotes.
@@ -135,6 +135,11 @@ def _iter_assigned_secrets(text: str) -> Iterator[re.Match[str]]:
         if value is not None and not _is_harmless(name, value[value.lastgroup or 0]):
             position = value.end()
             yield value
+
+
+def _is_corosync_timeout(name: re.Match[str]) -> bool:
+    """Return whether a name is ``token:`` in a command about corosync.conf, where a pattern may follow it."""
+    return re.fullmatch(r"token\w*:\s*", name[0]) is not None and "corosync.conf" in name.string
 
 
 def _is_end_of_prompt(text: str, position: int) -> bool:

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from hasim import Session
 from hasim.cli import main
 from hasim.course import get_exercise, grade_session, grade_submissions
 from hasim.course.activities.factory import build_activity
@@ -68,6 +69,14 @@ def test_saved_attempts_still_have_their_setups() -> None:
         header = json.loads(text.partition("\n")[0])
         activity = build_activity(name, find_revisions(name)[revision], header.get("exam", header.get("seed", 0)))
         assert (activity.setup.revision, activity.setup.matches_header(header, name)) == (revision, True), key
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("key", SAVED)
+@pytest.mark.exhaustive(sample=3)
+def test_solved_activity_can_be_shared(key: str) -> None:
+    session = Session.loads(SAVED[key])
+    assert session.mask_secrets().running() == session.running()
 
 
 @pytest.mark.slow

@@ -254,6 +254,12 @@ def test_password_of_simulated_power_switch_is_no_secret() -> None:
     assert session.mask_secrets() is session
 
 
+@pytest.mark.parametrize("script", ["s/token: 1000/token: 10000/", "s|token:.*|token: 5000|", "/token:/d"])
+def test_edit_of_corosyncs_token_timeout_is_no_secret(script: str) -> None:
+    session = run_lines(f"sed -i '{script}' /etc/corosync/corosync.conf")
+    assert session.mask_secrets() is session
+
+
 def test_mask_secrets_returns_same_session_without_secrets() -> None:
     session = Session("tutorial")
     session.run("node1", "crm configure show")
