@@ -333,8 +333,9 @@ class BoardView:
                 report_error(error)
 
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:
-        """Discard the panels if the new session may have other nodes."""
+        """Show only the last step of the new session, and discard the panels if it may have other nodes."""
         controller = self.controller
+        self.animator.skip_to_last_group(controller.session)
         controller.scored = ""
         if has_same_start(change["old"].current.replay.header, controller.session.replay.header):
             return

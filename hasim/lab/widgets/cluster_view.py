@@ -142,6 +142,11 @@ class ClusterAnimator:
         """Show the next state without an animation, even if it continues the one that is shown."""
         self._initial_world = self._live_caption = self._shown_world = None
 
+    def skip_to_last_group(self, session: Session) -> None:
+        """Count all but the last group of steps as shown, so that an opened session looks as it was left."""
+        self._initial_world = session.replay.initial_world
+        self._shown_history = session.history[: find_last_group(session.history)]
+
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
         before, new = self._find_new_steps(session)

@@ -31,6 +31,20 @@ def test_first_frame_of_long_command_shows_initial_state(board: Board) -> None:
     assert gc.isenabled()
 
 
+@pytest.mark.parametrize("last_verb", ["online", "standby"])
+def test_opened_session_shows_the_moves_of_its_last_step(board: Board, last_verb: str) -> None:
+    board.standby("node1")
+    if last_verb == "standby":
+        board.online("node1")
+    getattr(board, last_verb)("node1" if last_verb == "online" else "node2")
+    left = board.view.cluster_widget.view_data
+    assert left["moved"] == ({"vip": "node2", "httpd": "node2"} if last_verb == "standby" else {})
+    reopened = Board(Session("tutorial"), autosave=False)
+    reopened.controller.open(Session.loads(board.session.dumps()))
+    shown = reopened.view.cluster_widget.view_data
+    assert (shown["moved"], shown["summary"]) == (left["moved"], left["summary"])
+
+
 def test_step_is_animated_and_undo_is_not(board: Board) -> None:
     assert board.view.cluster_widget.view_data["skip_animation"]
     board.kill("httpd", "node1")
