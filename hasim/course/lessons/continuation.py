@@ -103,6 +103,8 @@ class ClusterProgress:
         """The history when a cell last started or finished. Later steps are the learner's own."""
         self._accepted_status: object = None
         """The status that the last correct answer has led to. Any other status is the result of an experiment."""
+        self._accepted_position = -1
+        """The number of recorded inputs up to the end of that answer's cell."""
         self._has_entered = False
         """Whether a cell has started. Until then, the work in a resumed session counts as recent."""
 
@@ -150,11 +152,13 @@ class ClusterProgress:
                 return entry
         # Last resort: return to the checkpoint. What remains is to tell whether that discards any work.
         has_accepted_status = self._accepted_status == summarize_status(session.world)
-        follows_solution = has_accepted_status and self._is_accepted(index, session)
+        is_own_result = has_accepted_status and self._is_accepted(index, session)
+        # If the lesson has gone past this cell, the later cells have changed the cluster, and not the answer.
+        follows_solution = is_own_result and self._accepted_position == self._get_span(index).start
         has_worked = summarize_state(before.world) != summarize_state(session.world)
         has_undone = start < len(self._reached)
         has_resumed = not self._has_entered and self.has_own_work(self._initial) and self.has_own_work(session)
-        is_in_use = has_worked or has_undone or has_resumed or follows_solution
+        is_in_use = has_worked or has_undone or has_resumed or is_own_result
         return Reset(checkpoint, follows_solution, is_in_use)
 
     def describe_difference(self, index: int, session: Session) -> str:
@@ -269,9 +273,10 @@ class ClusterProgress:
     def accept(self, index: int, result: Session, session: Session) -> None:
         """Note that `result` is a correct outcome of a cell. The note is saved in the header of `session`."""
         self._accepted_status = summarize_status(result.world)
+        self._accepted_position = self._count_inputs(index + 1)
         # The note maps the number of recorded inputs up to the end of the cell to a hash of the configuration.
         accepted = _read_accepted(session)
-        position = str(self._count_inputs(index + 1))
+        position = str(self._accepted_position)
         digest = hash_configuration(result.world)
         if accepted.get(position) != digest:
             session.replay.set_metadata(ACCEPTED_KEY, accepted | {position: digest})

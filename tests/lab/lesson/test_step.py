@@ -96,6 +96,16 @@ def test_correct_solution_is_kept_if_lesson_works_on_it(
 
 
 @pytest.mark.slow
+def test_return_to_an_earlier_cell_does_not_blame_the_solution(lesson: LessonKernel) -> None:
+    open_step(lesson, "kill-2")
+    lesson.board.kill("httpd")
+    lesson.run("kill-3")
+    output = lesson.run("kill-3")
+    assert NOTICE in output
+    assert "Your solution was correct" not in output
+
+
+@pytest.mark.slow
 def test_card_mentions_a_change_until_it_is_committed(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-node2-2")
     mentions = []
