@@ -71,7 +71,8 @@ class ArchiveEntry:
     @property
     def is_folder(self) -> bool:
         """Whether the entry is a folder, or the whole archive."""
-        return any(len(parts) > len(self.parts) or member.is_dir() for parts, member in self.members)
+        has_children = any(len(parts) > len(self.parts) or member.is_dir() for parts, member in self.members)
+        return has_children or not self.parts
 
     def list_children(self) -> Sequence[Entry]:
         """List the entries of a folder, in the order of the archive."""

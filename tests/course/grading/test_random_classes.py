@@ -223,3 +223,11 @@ def test_different_attempts_that_only_names_have_joined_get_no_total(names: tupl
     with chdir(tmp_path):
         status, rows = grade("class")
     assert (status, [row["total"] for row in rows]) == (2, ["", ""])
+
+
+def test_empty_download_is_a_class_without_hand_ins(tmp_path: Path) -> None:
+    ZipFile(tmp_path / "class.zip", "w").close()
+    (tmp_path / "roster.csv").write_text("Ann Lee\nBo Kim\n")
+    with chdir(tmp_path):
+        status, rows = grade("class.zip", "--roster", "roster.csv")
+    assert (status, [(row["total"], row["remarks"]) for row in rows]) == (0, [("", "no hand-in found")] * 2)
