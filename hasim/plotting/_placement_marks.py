@@ -83,6 +83,7 @@ class Drawing:
         helpers = (name for name in list_resources(graph) if graph.nodes[name]["is_helper"])
         self._pale_resources = {name for name in helpers if selected not in (name, *graph.nodes[name]["parents"])}
         self._taken: list[Rect] = []  # The space that a new label must not overlap.
+        self._node_lines: list[Label] = []
         self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []  # Each edge, with its straight segments.
         # The notes of the footer, each with the resources that it describes and the names of their targets.
         self._footer_remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
@@ -95,21 +96,26 @@ class Drawing:
         notable_pairs = [pair for pair in graph.edges if not self._is_routine(*pair)]
         edges = dict(self._add_edges(notable_pairs))
 
+        self._label_nodes(edges)  # A node's notes have a fixed place, so the other labels must avoid them.
         self._label_resources()
         for name in self._resources:
             self._add_routine_instances(name)
-        self._label_edges(edges)
+        self._shade_node_lines()
+        self._label_arrows(edges)
         if not self._resources:
             self._add(Label(layout.center, 1, translate("placement.empty", layout.lang), self._palette.muted))
         has_running_edge = any(edge.gid.startswith("running") for edge in edges)
         self._add_footer(has_key=layout.legend and has_running_edge)
 
-    def _label_edges(self, edges: Mapping[Edge, list[Phrase]]) -> None:
-        """Label the edges to each node, and then the arrows between resources, starting with the most important."""
+    def _label_nodes(self, edges: Mapping[Edge, list[Phrase]]) -> None:
+        """Write each node's states, and the labels of the edges to it."""
         # Only the edges between two resources have arrowheads.
         to_nodes = [(edge, phrases) for edge, phrases in edges.items() if not edge.has_arrow]
         for node in self._nodes:
             self._label_node(node, {edge: phrases for edge, phrases in to_nodes if edge.target == node})
+
+    def _label_arrows(self, edges: Mapping[Edge, list[Phrase]]) -> None:
+        """Label the arrows between resources, starting with the most important."""
         arrows = [edge for edge, phrases in edges.items() if edge.has_arrow and phrases]
         for edge in sorted(arrows, key=lambda arrow: edges[arrow]):
             self._label_arrow(edge, edges[edge])
@@ -518,9 +524,13 @@ class Drawing:
         for row, (text, color, gid) in enumerate(lines):
             y = top + (row + 0.5) * NOTE_HEIGHT
             label = Label(x, y, text, color, align, gid=gid)
-            if self._is_crossed(label.rect):  # A translucent box keeps the text legible.
-                self.marks.append(Box(label.rect, layout.background + "bb"))
+            self._node_lines.append(label)
             self._add(label)
+
+    def _shade_node_lines(self) -> None:
+        """Put a translucent box behind each line under a node that an edge crosses, to keep it legible."""
+        crossed = (label for label in self._node_lines if self._is_crossed(label.rect))
+        self.marks += [Box(label.rect, self._layout.background + "bb") for label in crossed]
 
     def _add_footer(self, *, has_key: bool) -> None:
         """Write the notes from left to right in the last line, shortening or counting those that do not fit.
