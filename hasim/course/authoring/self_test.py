@@ -22,7 +22,7 @@ from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
 from hasim.course.solutions import Solution
 from hasim.course.variants import TOOLS, Table, select_variant
-from hasim.i18n import translate
+from hasim.i18n import LANGUAGES, translate
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
@@ -331,7 +331,9 @@ def _verify_repairs(task: Task, start: Session, tools: str) -> None:
         wrong = _apply_answer(task, start, path, answers[name], tools)
         advice = _read_advice(task, wrong)
         if select_variant(repair, tools=tools) == START_OVER:
-            if not any(translate(key, "en").lower() in advice.lower() for key in ("exercise.restart", "board.undo")):
+            # A lesson may have its hints in only one language.
+            buttons = (translate(key, lang) for key in ("exercise.restart", "board.undo") for lang in LANGUAGES)
+            if not any(button.lower() in advice.lower() for button in buttons):
                 raise TableError(path, f"the hint offers neither Start over nor Undo: {advice}")
             continue
         repaired = _apply_answer(task, wrong, path, repair, tools)
