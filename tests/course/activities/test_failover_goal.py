@@ -90,7 +90,10 @@ def test_solution_that_breaks_failover_is_rejected_with_reason(name, command):
     idle = "node2" if session.running()["httpd"] == ["node1"] else "node1"
     result = evaluate(name, run(session, command.format(idle=idle)))
     assert not result.done
-    assert result.misconception or SABOTAGES[command].format(idle=idle) in result.hint
+    reason = SABOTAGES[command].format(idle=idle)
+    if name == "failover/unmove" and "stop pacemaker" in command:  # This clears the count that the step must keep.
+        reason = "The fail count of httpd on node1 is 0."
+    assert result.misconception or reason in result.hint
 
 
 def test_unmove_after_cleanup_is_rejected():

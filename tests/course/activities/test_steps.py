@@ -107,7 +107,7 @@ def test_closed_firewall_is_not_blamed_on_the_group() -> None:
     for node in session.nodes:
         session.run(node, "firewall-cmd --remove-service=http")
     step = load_step("project/website")
-    assert [is_met for _, is_met in step.evaluate(session).goals] == [False, True, False, True]
+    assert [is_met for _, is_met in step.evaluate(session).goals] == [False, True, False, True, True]
     session.run("node1", "crm configure delete web")
     session.settle()
-    assert not step.goals[-1].is_met(session)
+    assert not step.goals[3].is_met(session)
