@@ -31,7 +31,7 @@ _NAMED: Final = re.compile(
 )
 _SECRET_METADATA_NAME: Final = re.compile(
     r"_(script|file|path|dir|command|method|type|prompt|timeout|ttl|length|backend|binary|empty|enabled|url|uri|host)s?$"
-    r"|script$|file$|^public"
+    r"|script$|file$|^public|(^|_)totem_token"
 )
 """Matches parameters that only describe a secret, such as its file, script or timeout."""
 _FUNCTIONAL: Final = re.compile(r"pcmk_|#|(fail-count|last-failure|master)-.*=[+-]?(\d+|INFINITY)$")

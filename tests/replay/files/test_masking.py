@@ -254,9 +254,18 @@ def test_password_of_simulated_power_switch_is_no_secret() -> None:
     assert session.mask_secrets() is session
 
 
-@pytest.mark.parametrize("script", ["s/token: 1000/token: 10000/", "s|token:.*|token: 5000|", "/token:/d"])
-def test_edit_of_corosyncs_token_timeout_is_no_secret(script: str) -> None:
-    session = run_lines(f"sed -i '{script}' /etc/corosync/corosync.conf")
+@pytest.mark.parametrize(
+    "line",
+    [
+        "sed -i 's/token: 1000/token: 10000/' /etc/corosync/corosync.conf",
+        "sed -i 's|token:.*|token: 5000|' /etc/corosync/corosync.conf",
+        "sed -i /token:/d /etc/corosync/corosync.conf",
+        "crm corosync set totem.token 5000",
+        "corosync-cmapctl -s runtime.config.totem.token u32 5000",
+    ],
+)
+def test_edit_of_corosyncs_token_timeout_is_no_secret(line: str) -> None:
+    session = run_lines(line)
     assert session.mask_secrets() is session
 
 
