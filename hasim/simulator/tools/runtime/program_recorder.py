@@ -74,11 +74,12 @@ class _State(NamedTuple):
 
     machines: Mapping[str, Machine]
     others: tuple[object, ...]
+    event_count: int
 
     @classmethod
     def capture(cls, sim: Simulation) -> _State:
-        others = sim.event_count, sim.network, *sim.stacks.values(), *sim.disks.values()
-        return cls(dict(sim.machines), others)
+        others = sim.network, *sim.stacks.values(), *sim.disks.values()
+        return cls(dict(sim.machines), others, sim.event_count)
 
 
 @dataclass(kw_only=True)
@@ -262,7 +263,10 @@ class ProgramRecorder:
         old, self._state = self._state, _State.capture(self._sim)
         machines = self._state.machines
         changed = [name for name, was in old.machines.items() if not has_same_resources(was, machines.get(name, was))]
-        if changed or old.others != self._state.others:
+        has_changed = bool(changed) or old.others != self._state.others
+        if not has_changed and old.event_count != self._state.event_count:
+            changed.append(current.run.node)  # The change comes later, as when a server ends gracefully.
+        if changed or has_changed:
             current.has_intervened = True
         with BudgetPause():
             current.takedowns.watch({name: old.machines[name] for name in changed})
