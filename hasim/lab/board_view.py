@@ -335,7 +335,7 @@ class BoardView:
     def _on_branches_replaced(self, change: dict[str, Any]) -> None:
         """Show only the last step of the new session, and discard the panels if it may have other nodes."""
         controller = self.controller
-        self.animator.skip_to_last_group(controller.session)
+        self.animator.show_as_opened()
         controller.scored = ""
         if has_same_start(change["old"].current.replay.header, controller.session.replay.header):
             return

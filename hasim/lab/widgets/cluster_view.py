@@ -88,6 +88,7 @@ class ClusterAnimator:
         """The values that `_initial_world` and `_shown_history` take when the current animation ends."""
         self._unfinished: ShownAnimation | None = None
         self._shown_world: World | None = None
+        self._is_opened = False
         self._live_caption: tuple[int, int] | None = None
         """The index of the first captioned step and the number of events since then. Set while the clock runs."""
         self._event_frames: tuple[AnimationFrame, ...] = ()
@@ -142,10 +143,10 @@ class ClusterAnimator:
         """Show the next state without an animation, even if it continues the one that is shown."""
         self._initial_world = self._live_caption = self._shown_world = None
 
-    def skip_to_last_group(self, session: Session) -> None:
-        """Count all but the last group of steps as shown, so that an opened session looks as it was left."""
-        self._initial_world = session.replay.initial_world
-        self._shown_history = session.history[: find_last_group(session.history)]
+    def show_as_opened(self) -> None:
+        """Show the next state with the caption and the marks of its last step, as its session was left."""
+        self.forget()
+        self._is_opened = True
 
     def show_first_frame(self, session: Session, name: str) -> None:
         """Show the first frame of a step while the rest of it is still being computed."""
@@ -210,6 +211,8 @@ class ClusterAnimator:
         is_first_view = not self.animation.frames
         if is_first_view and not scene_starts:  # A cluster may come with a history, such as a kill from Python.
             scene_starts = _find_last_call(session)
+        if self._is_opened and not scene_starts:
+            scene_starts = [_skip_pause(session.history, find_last_group(session.history))]
         has_shown_scene = self._show_last_scene(session, name, scene_starts)
         if not has_shown_scene:
             still = build_still(session.world)
@@ -384,6 +387,7 @@ class ClusterAnimator:
     def _mark_shown(self, session: Session, *, may_continue: bool) -> None:
         """End the animation, unless further steps of the running cell may continue it."""
         self._shown_world = session.world
+        self._is_opened = False
         self._last_sent = session.replay.initial_world, session.history
         if not (may_continue and CELL.is_running):
             self.finish()

@@ -43,6 +43,7 @@ def test_opened_session_shows_the_moves_of_its_last_step(board: Board, last_verb
     reopened.controller.open(Session.loads(board.session.dumps()))
     shown = reopened.view.cluster_widget.view_data
     assert (shown["moved"], shown["summary"]) == (left["moved"], left["summary"])
+    assert shown["skip_animation"]
 
 
 def test_step_is_animated_and_undo_is_not(board: Board) -> None:
