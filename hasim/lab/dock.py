@@ -95,8 +95,9 @@ class BoardDock:
     def remove(self, view: BoardView) -> None:
         """Remove a Board that is shown elsewhere."""
         self._views.pop(view.name, None)
-        if self._front == view.name and self._views:
-            previous = list(self._views.values())[-1]
+        others = list(self._views.values())  # The garbage collector can remove a view at any time.
+        if self._front == view.name and others:
+            previous = others[-1]
             self._front = previous.name
             if RECORD.screen["front"] == view.title:
                 RECORD.update_screen(RECORD.screen | {"front": previous.title})
