@@ -181,6 +181,7 @@ class Learner(RuleBasedStateMachine):
     def start_kernel(self) -> None:
         self.progress = ClusterProgress(self.cells, 0, self.session)
         self.solved_status: object = None
+        self.solved_cell: int | None = None
         self.has_resumed_work = self.progress.has_own_work(self.session)
         self.mark_reached(len(self.moments) - 1)
 
@@ -306,6 +307,7 @@ class Learner(RuleBasedStateMachine):
 
     def accept(self, index: int, result: Moment) -> None:
         self.accepted[index + 1], self.solved_status = result.setting, result.status
+        self.solved_cell = index
 
     def locate(self, session: Session) -> int:
         return [len(moment.session.history) for moment in self.moments].index(len(session.history))
@@ -346,7 +348,8 @@ class Learner(RuleBasedStateMachine):
             assert isinstance(entry, Reset), "the text would be false"
             assert describe(entry.checkpoint) == describe(start.session)
             is_solution = is_own_answer and now.status == self.solved_status
-            assert entry.follows_solution == is_solution, "only an unchanged correct answer may be called correct"
+            is_last_answer = is_solution and self.solved_cell == index - 1
+            assert entry.follows_solution == is_last_answer, "only an unchanged correct answer may be called correct"
             is_in_use = is_solution or self.has_undone or now.state != reached.state
             is_in_use |= self.has_resumed_work and self.progress.has_own_work(self.session)
             assert entry.is_in_use == is_in_use, "a cluster in use may be replaced only on request"
