@@ -499,18 +499,18 @@ class Replay:
         refusal = partial(translate, "session.too_large", self.lang)
         with measure_work(refusal, self._size.cluster_size) as meter:
             step = run(self.world, session_input)
+        fingerprint = cluster_status.compute_fingerprint(step.world)
+        checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
         count = len(self._state.steps) + 1
-        size = self._size.add(meter, count)
+        size = self._size.add(meter, count, checked_input.to_line())
         if not size.allows(count):
             raise SessionSizeError(refusal())
-        fingerprint = cluster_status.compute_fingerprint(step.world)
         # A saved checksum looks like "0.1.0 5c1f0a22". That of a new input is empty.
         saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
         has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
         if has_diverged and self._state.mismatch is None:
             self._state.mismatch = ReplayMismatch(len(self._state.steps) + 1, saved_version)
 
-        checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
         checked = replace(step, input=checked_input, _size=size)
         checked._derived.update(step._derived)  # `replace` does not copy the cached samples.
         return checked

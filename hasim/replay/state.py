@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Self
 
 from hasim.replay.files.autosave_journal import ReplacedSession
 from hasim.replay.files.masking import mask_header
+from hasim.replay.log.inputs import format_session_file
 from hasim.replay.log.size import SessionSize, SessionSizeError, measure_work
 from hasim.replay.log.steps import Step, run_setup_steps
 from hasim.replay.scenarios import build_initial_world
@@ -88,7 +89,8 @@ class ReplayState:
                 setup_steps = run_setup_steps(world, masked)
         except BudgetExceeded:
             raise SessionSizeError(_TOO_LARGE) from None
-        return cls(masked, ReplayOptions(), world, setup_steps, SessionSize(cluster_size=meter.size))
+        size = SessionSize(cluster_size=meter.size, file_bytes=len(format_session_file(masked, ()).encode()))
+        return cls(masked, ReplayOptions(), world, setup_steps, size)
 
     @property
     def initial_world(self) -> World:

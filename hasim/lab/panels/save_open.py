@@ -20,18 +20,17 @@ from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import LinkError
+from hasim.replay.log.size import MAX_FILE_BYTES
 from hasim.session import ReplayError, Session, SessionError
 from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
-MAX_MEBIBYTES = 16
-"""The maximum size of a session file that can be opened."""
 LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
 
 
 def replay_session_file(text: str, lang: str, progress: ProgressCallback | None = None) -> tuple[Session, list[str]]:
     """Replay as much of a file as possible, and list what went wrong. Raise ValueError or CibError if nothing works."""
-    if len(text) > MAX_MEBIBYTES * 2**20:
-        raise SessionError(translate("save.too_large", lang, most=MAX_MEBIBYTES))
+    if len(text) > MAX_FILE_BYTES:
+        raise SessionError(translate("save.too_large", lang, most=MAX_FILE_BYTES // 2**20))
     problems = []
     try:
         session = Session.loads(drop_partial_line(text.strip() + "\n"), progress)

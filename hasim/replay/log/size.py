@@ -24,6 +24,8 @@ MAX_RUNAWAY_STEPS: Final = 36_000_000
 MAX_LONG_TEXT_CHARACTERS: Final = 20 * MAX_CHARACTERS
 """The limit on the text that inputs produce beyond `FREE_CHARACTERS` each. A session may keep it in memory."""
 FREE_CHARACTERS: Final = 10_000
+MAX_FILE_BYTES: Final = 64 * 2**20
+"""The limit on the session file, which is the most that hasim reads of any file."""
 
 
 class SessionSizeError(SessionError):
@@ -53,9 +55,10 @@ class SessionSize:
     long_text_characters: int = 0
     cluster_size: int = 0
     """The size of the largest cluster so far, on which the work of the next input depends."""
+    file_bytes: int = 0
 
-    def add(self, meter: WorkMeter, count: int) -> SessionSize:
-        """Return the size after input number `count`, which `meter` has measured."""
+    def add(self, meter: WorkMeter, count: int, line: str) -> SessionSize:
+        """Return the size after input number `count`, which `meter` has measured and the file stores as `line`."""
         steps = self.steps + meter.steps
         is_runaway = meter.budget_steps > MAX_STEPS / 2
         return SessionSize(
@@ -64,6 +67,7 @@ class SessionSize:
             self.runaway_steps + (meter.steps if is_runaway else 0),
             self.long_text_characters + max(meter.characters - FREE_CHARACTERS, 0),
             meter.size,
+            self.file_bytes + len(line.encode()),
         )
 
     def allows(self, count: int) -> bool:
@@ -73,4 +77,5 @@ class SessionSize:
             and count * self.steps_per_input <= MAX_SESSION_STEPS
             and self.runaway_steps <= MAX_RUNAWAY_STEPS
             and self.long_text_characters <= MAX_LONG_TEXT_CHARACTERS
+            and self.file_bytes <= MAX_FILE_BYTES
         )

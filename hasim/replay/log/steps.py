@@ -136,7 +136,10 @@ def merge_ticks(before: World, first: Step, second: Step) -> Step | None:
     world = replace(second.world, records=first.records + second.records)
     # A replay inspects the result only once.
     saved_steps = INPUT_STEPS + INPUT_STEPS_PER_SIZE * first._size.cluster_size
-    size = replace(second._size, steps=second._size.steps - saved_steps)
+    saved_bytes = len(first.input.to_line()) + len(second.input.to_line()) - len(wait.to_line())
+    size = replace(
+        second._size, steps=second._size.steps - saved_steps, file_bytes=second._size.file_bytes - saved_bytes
+    )
     return replace(second, input=wait, world=world, _size=size)
 
 

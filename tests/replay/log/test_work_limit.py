@@ -5,8 +5,9 @@ from random import Random
 
 import pytest
 
-from hasim import Cluster, Session
+from hasim import Cluster, Session, host_files
 from hasim.export.report import render_report
+from hasim.replay.log import size
 from hasim.replay.scenarios.running_cluster import _start_cluster_cached
 from hasim.session import ReplayError, SessionError
 
@@ -79,6 +80,19 @@ def test_whatever_was_accepted_loads(small_limit, seed):
     loaded = Cluster.loads(cluster.dumps())
     assert (loaded.running(), loaded.time) == (cluster.running(), cluster.time)
     assert loaded._size.steps == pytest.approx(cluster._size.steps, rel=0.01)
+    assert loaded._size.file_bytes == cluster._size.file_bytes == len(cluster.dumps().encode())
+
+
+@pytest.mark.parametrize("character", ["a", "あ", "\x01", "\ud800"], ids=ascii)
+def test_whatever_was_accepted_fits_into_a_file_that_hasim_reads(monkeypatch, tmp_path, character):
+    assert size.MAX_FILE_BYTES == host_files.MAX_BYTES
+    monkeypatch.setattr(size, "MAX_FILE_BYTES", 20_000)
+    monkeypatch.setattr(host_files, "MAX_BYTES", 20_000)
+    session, path = Session.loads(format_file([], resources=10)), tmp_path / "session.jsonl"
+    repeat_until_refused(lambda: session.run("n0", f"true {character * 50}"))
+    session.save(path)
+    assert path.stat().st_size > 19_500
+    assert Session.load(path).dumps() == session.dumps()
 
 
 def test_refused_input_changes_nothing(monkeypatch):
