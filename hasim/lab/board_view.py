@@ -134,7 +134,7 @@ class BoardView:
     def show_autosave_notices(self) -> None:
         """Add the autosave bar to the status line once it has something to report."""
         autosave = self.controller.autosave
-        if autosave and not self._autosave_bar and (autosave.message or autosave.resumable or autosave.error):
+        if autosave and not self._autosave_bar and autosave.has_notice:
             self._autosave_bar = AutosaveBar(self.controller, autosave)
             self._status.children = (self._log, self._autosave_bar.widget)
 

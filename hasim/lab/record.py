@@ -275,6 +275,10 @@ class RecordKeeper:
             return file_text
         return self._record.sessions.get(key, "")
 
+    def is_large(self, key: str) -> bool:
+        """Return whether the session of a Board has outgrown the record, which then has only its digest."""
+        return key in self._record.large_sessions
+
     def list_sessions(self) -> list[str]:
         """List the keys of the Boards' sessions."""
         return list(self._record.sessions)

@@ -2,6 +2,7 @@
 
 import json
 import os
+from functools import partial
 from itertools import permutations
 from pathlib import Path
 from types import SimpleNamespace
@@ -112,6 +113,21 @@ def test_session_too_large_for_the_notebook_resumes_only_from_its_own_file(
     write_record(tmp_path / "a.ipynb", None)
     assert "MINE" not in open_board(tmp_path / "a.ipynb", "OTHER")[1]
     assert "MINE" in next(tmp_path.glob(".hasim/*.earlier-1.*")).read_text("utf-8")
+
+
+@pytest.mark.slow
+def test_board_says_when_its_session_outgrows_the_notebook(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(record, "MAX_SESSION_CHARACTERS", 1000)
+    page = RecordPage(tmp_path / "a.ipynb", RECORD)
+    with page.use_kernel():
+        board = Board(Session("bare"))
+        assert board.controller.autosave is not None
+        board.controller.autosave.resume_quietly()
+        for word, fits in (("SHORT", True), ("LONG" * 250, False)):
+            board.controller.run_step("", partial(board.session.run, "node1", f"true {word}"))
+            assert (word in str(page.record)) == fits
+            bar = board.view._autosave_bar
+            assert (bar is not None and "no longer fits in the notebook" in bar._text.value) != fits
 
 
 def test_journal_restores_what_a_crash_kept_from_the_notebook(tmp_path: Path) -> None:

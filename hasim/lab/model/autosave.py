@@ -83,6 +83,16 @@ class Autosave:
         )
 
     @property
+    def is_only_in_file(self) -> bool:
+        """Whether the session is too large for the notebook, so that a copy of the notebook lacks its last inputs."""
+        return RECORD.is_large(self.record_key)
+
+    @property
+    def has_notice(self) -> bool:
+        """Whether there is anything to tell the user."""
+        return bool(self.message or self.resumable or self.error or self.is_only_in_file)
+
+    @property
     def file_name(self) -> str:
         """The name of the file, without its folder."""
         return Path(self.journal.path).name

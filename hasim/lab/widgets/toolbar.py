@@ -202,6 +202,8 @@ class AutosaveBar(ObservingView):
             sentences.append(translate(key, lang, count=autosave.resumable.input_count))
         if autosave.error:
             sentences.append(translate("save.stopped", lang, reason=autosave.error))
+        if autosave.is_only_in_file:
+            sentences.append(translate("save.only_in_file", lang))
         self._show(join_sentences(sentences, lang), autosave.resumable is not None)
 
     def _show(self, notice: str, has_buttons: bool) -> None:
