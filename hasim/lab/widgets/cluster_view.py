@@ -209,10 +209,10 @@ class ClusterAnimator:
             return
         self._live_caption = None
         is_first_view = not self.animation.frames
-        if is_first_view and not scene_starts:  # A cluster may come with a history, such as a kill from Python.
-            scene_starts = _find_last_call(session)
         if self._is_opened and not scene_starts:
             scene_starts = [_skip_pause(session.history, find_last_group(session.history))]
+        elif is_first_view and not scene_starts:  # A cluster may come with a history, such as a kill from Python.
+            scene_starts = _find_last_call(session)
         has_shown_scene = self._show_last_scene(session, name, scene_starts)
         if not has_shown_scene:
             still = build_still(session.world)

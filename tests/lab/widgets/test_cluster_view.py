@@ -46,6 +46,22 @@ def test_opened_session_shows_the_moves_of_its_last_step(board: Board, last_verb
     assert shown["skip_animation"]
 
 
+@pytest.mark.parametrize("last_command", ["pkill -9 httpd", "poweroff -f", ""])
+def test_session_opened_before_the_first_view_shows_only_its_last_step(board: Board, last_command: str) -> None:
+    for _ in range(3):
+        board.kill("httpd", "node1")
+    if last_command:
+        board.controller.run_in_terminal(lambda: print(board.session.run("node2", last_command)))
+    else:
+        board.power("node2", on=False)
+    left = board.view.cluster_widget.view_data
+    widget = cluster_view.ClusterWidget()
+    animator = cluster_view.ClusterAnimator(widget, "en")
+    animator.show_as_opened()
+    animator.show(Session.loads(board.session.dumps()), "tutorial")
+    assert (widget.view_data["moved"], widget.view_data["summary"]) == (left["moved"], left["summary"])
+
+
 def test_step_is_animated_and_undo_is_not(board: Board) -> None:
     assert board.view.cluster_widget.view_data["skip_animation"]
     board.kill("httpd", "node1")
