@@ -3,9 +3,8 @@
     python -m scripts.check_expected_downtime [--histories COUNT] [DESIGN...]
 
 The failures are unrealistically frequent, so that the histories reach the rare states. The exit status is 1 if a
-difference exceeds three standard errors. The figures in ``docs/explanation/accuracy.md`` are from 600 histories of the
-designs with a threshold of 1 or 2 or a remote node, from 100 of the four designs after the thresholds, and from 150 of
-the others.
+difference exceeds three standard errors. Every design uses the same seeds, so the differences of similar designs are
+correlated. With the defaults, a run takes about 25 minutes.
 """
 
 from __future__ import annotations
