@@ -55,6 +55,7 @@ function applyUnsavedWork(panel: NotebookPanel): void {
   for (const cell of [...model.cells].filter(isCodeCell)) {
     const unsaved = work.cells.find(({ id, source }) => id === cell.id && source === cell.sharedModel.getSource());
     if (!unsaved) continue;
+    cell.outputs.clear(); // trusting the cell would otherwise run the scripts in the outputs that the file has
     cell.sharedModel.setMetadata(unsaved.metadata);
     cell.trusted = !!unsaved.metadata.trusted;
     cell.outputs.fromJSON(unsaved.outputs);

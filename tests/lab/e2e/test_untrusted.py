@@ -67,6 +67,20 @@ def test_page_executes_nothing_from_a_notebook_or_its_folder(lab_page: LabPage, 
     check_code_is_fixed(executed)
 
 
+def test_reload_before_the_first_save_does_not_trust_the_saved_outputs(lab_page: LabPage) -> None:
+    page, server = lab_page.page, lab_page.server("jupyter")
+    write_folder(server.folder / "untrusted-reload", "course")
+    page.route("**/api/contents/**", lambda route: None if route.request.method == "PUT" else route.fallback())
+    browser.open_notebook(page, server, "untrusted-reload/x.ipynb")
+    page.wait_for_selector(LIVE_BOARD)
+    untrusted.wait_for_rest(page)
+    page.reload()
+    page.wait_for_selector(LIVE_BOARD)
+    untrusted.wait_for_rest(page)
+    assert "onerror" in (server.folder / "untrusted-reload" / "x.ipynb").read_text(encoding="utf-8")
+    assert not page.evaluate(f"sessionStorage.{untrusted.MARKER}")
+
+
 def test_continue_from_file_executes_nothing(lab_page: LabPage, tmp_path: Path) -> None:
     page = lab_page.page
     executed = record_executed_code(page)
