@@ -6,6 +6,7 @@ import errno
 import os
 import re
 import stat
+import sys
 from collections.abc import Iterable
 from contextlib import suppress
 from io import BufferedReader
@@ -24,7 +25,8 @@ HIDDEN_FOLDER = ".hasim"
 UNRESTRICTED_MODE = 0o777
 """The permissions that are allowed for a file without a private source. The umask still applies."""
 
-_NONBLOCKING = getattr(os, "O_NONBLOCK", 0)
+# JupyterLite takes this flag for a write: it creates a missing file, and saves an existing one again.
+_NONBLOCKING = 0 if sys.platform == "emscripten" else getattr(os, "O_NONBLOCK", 0)
 _DESCRIPTOR_PATH = re.compile(r"/dev/std(in|out|err)|/(dev|proc/\w+)/fd/\d+")
 _SYSTEM_FOLDERS = {"/etc/corosync/": "COROSYNC_MAIN_CONFIG_FILE", "/var/lib/pacemaker/cib/": "CIB_shadow_dir"}
 """The default output directories of the tools, each with the environment variable that overrides it."""
