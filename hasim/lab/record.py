@@ -276,7 +276,7 @@ class RecordKeeper:
         return self._record.sessions.get(key, "")
 
     def is_large(self, key: str) -> bool:
-        """Return whether the session of a Board has outgrown the record, which then has only its digest."""
+        """Return whether a Board's session has outgrown the record, which keeps its digest and an earlier version."""
         return key in self._record.large_sessions
 
     def list_sessions(self) -> list[str]:
