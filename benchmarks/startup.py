@@ -82,7 +82,7 @@ def time_lab_startup(python: str, folder: Path) -> float:
                 try:
                     urllib.request.urlopen(f"http://127.0.0.1:{port}/lab?token={token}", timeout=5).read()
                     return time.perf_counter() - start
-                except (urllib.error.URLError, OSError):
+                except urllib.error.URLError, OSError:
                     time.sleep(0.1)
         finally:
             server.terminate()

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from itertools import groupby
-from typing import TYPE_CHECKING, Final, Generic
+from typing import TYPE_CHECKING, Final
 
 from hasim.i18n import translate
 from hasim.i18n.display import display_text, format_duration
 from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.observation import has_added_downtime, observe_runs
-from hasim.replay.serialization import ReplayT
+from hasim.replay.replay import Replay
 from hasim.views import comparison
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ _SUMMARY_DTYPES: Final = {
 }
 
 
-class Comparison(Generic[ReplayT]):
+class Comparison[ReplayT: Replay]:
     """A session beside the same actions on a cluster with other settings. `Session.what_if` creates it.
 
     Attributes

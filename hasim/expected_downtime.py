@@ -8,7 +8,7 @@ from concurrent.futures import Executor
 from itertools import product
 from math import inf, isfinite, nan
 from numbers import Integral
-from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from hasim.analysis.failure_model import (
     FAILURE_RATES,
@@ -35,7 +35,6 @@ from hasim.replay.editing.setting_changes import COMMAND, NODE_COUNT, SettingCha
 from hasim.replay.history.state_sampling import StateSampler
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.replay import Replay
-from hasim.replay.serialization import ReplayT
 from hasim.views import downtime_caveats as caveats
 from hasim.views import expected_downtime as wording
 from hasim.views.expected_downtime import YEAR_SECONDS, DowntimeRow, PlotText
@@ -48,7 +47,6 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
     from matplotlib.figure import Figure
 
-RowT = TypeVar("RowT")
 
 _MAX_DURATION_SECONDS: Final = 1000 * YEAR_SECONDS
 _MIN_MTTF_SECONDS: Final = 3600
@@ -58,7 +56,7 @@ _MAX_HISTORY_FAILURES: Final = 5000
 """The limit that keeps a random history within minutes."""
 
 
-class _Design(NamedTuple, Generic[ReplayT]):
+class _Design[ReplayT: Replay](NamedTuple):
     """A healthy cluster with one combination of settings."""
 
     settings: Mapping[str, Any]
@@ -66,7 +64,7 @@ class _Design(NamedTuple, Generic[ReplayT]):
     chain: MarkovChain
 
 
-class ExpectedDowntime(Generic[ReplayT]):
+class ExpectedDowntime[ReplayT: Replay]:
     """The expected downtime of one or more designs, with its causes. `Session.expected_downtime` creates it.
 
     Examples
@@ -468,7 +466,9 @@ class ExpectedDowntime(Generic[ReplayT]):
             yield translate("downtime.replay", self.lang)
 
 
-def simulate_history(session: ReplayT, duration: object, seed: object, rates: Mapping[str, Any]) -> ReplayT:
+def simulate_history[ReplayT: Replay](
+    session: ReplayT, duration: object, seed: object, rates: Mapping[str, Any]
+) -> ReplayT:
     """Return a healthy copy of a session with a random history; see `Session.simulate_failures`."""
     lang = session.lang
     seconds = _convert_duration(duration, _MAX_HISTORY_SECONDS, lang)
@@ -588,7 +588,7 @@ def _select_services(session: Replay, resource: str | None, lang: str) -> tuple[
 # Results
 
 
-def _select_row(rows: Sequence[RowT], index: object, table: str, lang: str) -> RowT:
+def _select_row[RowT](rows: Sequence[RowT], index: object, table: str, lang: str) -> RowT:
     if not isinstance(index, Integral) or not -len(rows) <= int(index) < len(rows):
         raise IndexError(translate("downtime.no_row", lang, index=index, table=table, last=len(rows) - 1))
     return rows[int(index)]

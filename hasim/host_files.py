@@ -222,7 +222,7 @@ def _choose_compression(path: str) -> str:
 def _stat_regular_file(path: str) -> os.stat_result | None:
     try:
         status = os.stat(path)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return status if stat.S_ISREG(status.st_mode) else None
 

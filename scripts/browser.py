@@ -104,7 +104,7 @@ class NotebookServer:
     folder: Path
     address: str
     token: str = ""
-    process: "subprocess.Popen[bytes] | None" = None
+    process: subprocess.Popen[bytes] | None = None
 
 
 @contextmanager
@@ -155,7 +155,7 @@ def serve_voila(folder: Path, settings: Path) -> Iterator[NotebookServer]:
 @contextmanager
 def _run_server(
     command: list[str], settings: Path, probe: str, variables: Mapping[str, object], python: Path | str = sys.executable
-) -> Iterator["subprocess.Popen[bytes]"]:
+) -> Iterator[subprocess.Popen[bytes]]:
     """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
     folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
@@ -171,7 +171,7 @@ def _run_server(
             server.wait(30)
 
 
-def wait_for_server(address: str, server: "subprocess.Popen[bytes]", log: Path) -> None:
+def wait_for_server(address: str, server: subprocess.Popen[bytes], log: Path) -> None:
     """Wait until the server responds. Raise RuntimeError with the last lines of its log if it fails to start."""
     deadline = time.monotonic() + 90
     while time.monotonic() < deadline:
@@ -180,7 +180,7 @@ def wait_for_server(address: str, server: "subprocess.Popen[bytes]", log: Path) 
             return
         except urllib.error.HTTPError:
             return
-        except (OSError, urllib.error.URLError):
+        except OSError, urllib.error.URLError:
             if server.poll() is not None:
                 break
             time.sleep(0.2)

@@ -13,7 +13,18 @@ from collections.abc import Mapping, Sequence
 from importlib import import_module
 from pathlib import Path
 from types import NoneType, UnionType
-from typing import Any, Literal, NotRequired, Required, Union, get_args, get_origin, get_type_hints, is_typeddict
+from typing import (
+    Any,
+    Literal,
+    NotRequired,
+    Required,
+    TypeAliasType,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+    is_typeddict,
+)
 
 import traitlets
 
@@ -52,6 +63,8 @@ TRAIT_TYPES = {traitlets.Unicode: str, traitlets.Int: int, traitlets.Float: floa
 
 def format_type(hint: Any, found: list[type]) -> str:
     """Return the TypeScript type of an annotation, and add the TypedDicts that it names to `found`."""
+    if isinstance(hint, TypeAliasType):
+        return format_type(hint.__value__, found)
     origin, args = get_origin(hint), get_args(hint)
     if hint in PRIMITIVES:
         return PRIMITIVES[hint]

@@ -16,8 +16,7 @@ PLATFORMS = [
     (f"{processor}-{system}", version)
     for system in ("apple-darwin", "pc-windows-msvc", "manylinux_2_28")
     for processor in ("x86_64", "aarch64")
-    for version in ("3.11", "3.12", "3.13", "3.14", "3.15")
-    if (processor, system, version) != ("aarch64", "pc-windows-msvc", "3.11")  # PyYAML has no such wheel.
+    for version in ("3.14", "3.15")
 ]
 
 
@@ -30,7 +29,6 @@ def list_commands(page: str, language: str) -> list[str]:
 
 @pytest.mark.parametrize("page", PAGES)
 def test_installation_uses_wheels_and_is_not_editable(page: str) -> None:
-    """On Windows, Python 3.11 cannot import an editable installation from a folder with a non-ASCII name."""
     commands = [command for command in list_commands(page, "bash") if "pip install" in command]
     assert commands
     for command in commands:

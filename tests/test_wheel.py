@@ -148,7 +148,7 @@ def poll_server(address: str, server: subprocess.Popen[bytes], log: Path) -> dic
         try:
             with urllib.request.urlopen(address, timeout=10) as found:
                 return dict(json.load(found))
-        except (urllib.error.URLError, OSError):
+        except urllib.error.URLError, OSError:
             if server.poll() is not None:
                 break
             time.sleep(0.2)

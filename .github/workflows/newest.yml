@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - run: python -m pip install -e ".[dev]"
       # JupyterLite and Binder install their own pinned versions.
       - run: >-

@@ -24,10 +24,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - uses: actions/setup-node@v6
         with:
-          node-version: "22"
+          node-version: "26"
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
       - run: python -m pip install -c tests/constraints.txt -e ".[docs]" build
       - name: Check that the tag matches the version

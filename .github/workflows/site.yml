@@ -20,10 +20,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - uses: actions/setup-node@v6
         with:
-          node-version: "22"
+          node-version: "26"
       - run: python docs/publisher.py "$GITHUB_REPOSITORY"
       - run: python -m pip install -c tests/constraints.txt -e ".[dev]"
       - run: python docs/build.py --live --intersphinx site
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.14" # Pyodide's version
       - run: python -m pip install -c binder/lite/constraints.txt -e ".[test]"
       - run: python -m pytest -n auto --tier default --tier slow tests/plotting
 

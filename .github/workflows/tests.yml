@@ -35,17 +35,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 150
     container:
-      image: python:3.11-bookworm # The differential tests expect Debian 12's Pacemaker.
+      image: python:3.15-bookworm # The differential tests expect Debian 12's Pacemaker.
       # Chromium needs the host's shared memory, and the differential tier creates a network namespace.
       options: --ipc=host --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # JupyterLab's extension builder needs a newer Node.js than Debian 12 has.
       - uses: actions/setup-node@v6
-        if: matrix.step == 'lint'
         with:
-          node-version: 22
+          node-version: 26
       # A complete run starts with an empty cache, and so replaces it for the following day.
       - name: Restore the output of the real programs
         if: matrix.step == 'differential' && env.ALL != 'true'
@@ -69,7 +67,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        python: ["3.11", "3.15"]
+        python: ["3.14", "3.15"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -88,7 +86,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.15" # Measuring has almost no overhead from 3.14 on.
+          python-version: "3.15"
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
       - run: python -m pytest -n auto --tier default --tier slow --cov --cov-report=html
       - run: python -m coverage report --format=markdown >> "$GITHUB_STEP_SUMMARY"

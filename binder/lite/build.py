@@ -2,7 +2,7 @@
 
     python binder/lite/build.py OUT [--work FOLDER]
 
-Needs Python 3.11 or newer and npm. The script downloads JupyterLite (pinned in ``requirements.txt``), the Pyodide
+Needs Python 3.14 or newer and npm. The script downloads JupyterLite (pinned in ``requirements.txt``), the Pyodide
 version that JupyterLite names, and wheels in the versions of Pyodide's lock file or else of the Binder image.
 
 The site serves everything that the live view needs. The browser downloads matplotlib and networkx after the first

@@ -148,7 +148,7 @@ def _schedule_copy(session: Replay, node: str, offline: World) -> tuple[Resource
     """Return the scheduler's actions for the copy of the CIB."""
     try:
         cib = Cib.parse(offline.machines[node].files.read(CIB_COPY_PATH))
-    except (OSError, CibError):
+    except OSError, CibError:
         return ()
     return schedule(cib, int(session.world.now), zone=get_timezone(session.world.timezone)).summary.resources
 

@@ -17,7 +17,6 @@ from hasim.replay.log.board_actions import build_command
 from hasim.replay.log.inputs import CALL_KEY, INITIAL_KEY, SessionInput
 from hasim.replay.log.steps import SETUP_KEY
 from hasim.replay.replay import Replay
-from hasim.replay.serialization import ReplayT
 from hasim.simulator.linux.services.unitfile import list_boot_units
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.faults.kill_commands import RunningPrimitive, build_kill_command, find_kill_targets
@@ -95,7 +94,7 @@ FAILURE_RATES: Final = ("node_mttf", "partition_mttf", *PROCESS_RATES)
 # The healthy cluster at the start
 
 
-def prepare_cluster(original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
+def prepare_cluster[ReplayT: Replay](original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
     """Return a healthy copy of a session with other settings. Raises SessionError if they cannot be applied."""
     session = original.fork()
     if settings:
@@ -116,7 +115,7 @@ def prepare_cluster(original: ReplayT, settings: Mapping[str, Any]) -> ReplayT:
     return session
 
 
-def restart_history(session: ReplayT) -> ReplayT:
+def restart_history[ReplayT: Replay](session: ReplayT) -> ReplayT:
     """Return a copy whose inputs all count as building the cluster, so that its plots and tables start now."""
     header = {key: value for key, value in session.replay.header.items() if key != SETUP_KEY}
     copy = session._derive(header)

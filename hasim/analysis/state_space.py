@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Executor
 from dataclasses import dataclass
 from itertools import groupby, islice
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 from hasim.analysis.fault_injection import InjectionResult, ServiceOutcome, inject_disturbance
 from hasim.analysis.faults import Disturbance, iter_admin_actions, iter_major_faults
@@ -50,9 +50,6 @@ class HasEventPath(Protocol):
     @property
     def path(self) -> EventPath:
         """The events that lead from the initial world to this state."""
-
-
-HolderT = TypeVar("HolderT", bound=HasEventPath)
 
 
 class StateSpace(WorldCache[Disturbance]):
@@ -140,7 +137,7 @@ class InjectionRunner(TaskRunner[StateSpace]):
         """Yield the applicable events for each search node."""
         return self.map(StateSpace.list_next_events, (node.path for node in nodes))
 
-    def inject_all(
+    def inject_all[HolderT: HasEventPath](
         self, requests: Iterable[tuple[HolderT, Disturbance]]
     ) -> Iterator[tuple[HolderT, Disturbance, InjectionSummary | None]]:
         """Yield each request with its result, which is None if the event does not apply."""
@@ -157,7 +154,7 @@ class InjectionRunner(TaskRunner[StateSpace]):
                     self._store(node.path, event, results[event])
                 yield node, event, self._results[node.path, event]
 
-    def _iter_batches(
+    def _iter_batches[HolderT: HasEventPath](
         self,
         requests: Iterable[tuple[HolderT, Disturbance]],
         pending: deque[tuple[HolderT, list[Disturbance], list[Disturbance]]],

@@ -11,7 +11,7 @@ from collections import OrderedDict, deque
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from concurrent.futures import Executor, Future, wait
 from threading import Lock
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final
 
 from hasim._version import __version__
 from hasim.replay.replay import Replay
@@ -23,12 +23,8 @@ MAX_CACHED_WORLDS: Final = 1000
 DEFAULT_PREFETCH: Final = 8
 """The number of tasks submitted ahead of the first awaited result."""
 
-EventT = TypeVar("EventT", bound=Hashable)
-TaskT = TypeVar("TaskT")
-ResultT = TypeVar("ResultT")
 
-
-class WorldCache(ABC, Generic[EventT]):
+class WorldCache[EventT: Hashable](ABC):
     """A cache of the worlds reachable from an initial world, indexed by event path."""
 
     def __init__(self, start: World) -> None:
@@ -53,15 +49,13 @@ class WorldCache(ABC, Generic[EventT]):
             self._cache.popitem(last=False)
 
 
-SpaceT = TypeVar("SpaceT", bound=WorldCache[Any])
-
 _process_cache: dict[tuple[type, str], Any] = {}
 """The most recent state space, by its class and session text. Forked workers inherit it."""
 _process_lock: Final = Lock()
 """Serializes the tasks of a multithreaded worker, because the caches are not thread-safe."""
 
 
-def _run_in_worker(
+def _run_in_worker[SpaceT: WorldCache[Any], TaskT, ResultT](
     version: str, space_type: type[SpaceT], text: str, function: Callable[[SpaceT, TaskT], ResultT], task: TaskT
 ) -> ResultT:
     """Run a task against the state space of the serialized session."""
@@ -74,7 +68,7 @@ def _run_in_worker(
         return function(_process_cache[space_type, text], task)
 
 
-class TaskRunner(Generic[SpaceT]):
+class TaskRunner[SpaceT: WorldCache[Any]]:
     """A runner for tasks on a state space, which uses this process if there is no working executor.
 
     Results are returned in request order, so they do not depend on the number of workers.
@@ -92,7 +86,7 @@ class TaskRunner(Generic[SpaceT]):
             _process_cache.clear()
             _process_cache[space_type, self._text] = self.state_space
 
-    def map(
+    def map[TaskT, ResultT](
         self, function: Callable[[SpaceT, TaskT], ResultT], tasks: Iterable[TaskT], prefetch: int = DEFAULT_PREFETCH
     ) -> Iterator[ResultT]:
         """Yield the result of each task in order, submitting up to `prefetch` tasks in advance."""
@@ -109,7 +103,9 @@ class TaskRunner(Generic[SpaceT]):
                 if future is not None:
                     future.cancel()
 
-    def _submit(self, function: Callable[[SpaceT, TaskT], ResultT], task: TaskT) -> Future[ResultT] | None:
+    def _submit[TaskT, ResultT](
+        self, function: Callable[[SpaceT, TaskT], ResultT], task: TaskT
+    ) -> Future[ResultT] | None:
         if self.executor is None:
             return None
         try:
@@ -121,7 +117,7 @@ class TaskRunner(Generic[SpaceT]):
             self._abandon_executor(error)
         return None
 
-    def _await_result(
+    def _await_result[TaskT, ResultT](
         self, function: Callable[[SpaceT, TaskT], ResultT], task: TaskT, future: Future[ResultT] | None
     ) -> ResultT:
         while future is not None and self.executor is not None:

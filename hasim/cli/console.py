@@ -186,5 +186,5 @@ def get_local_timezone() -> tzinfo:
         return get_timezone(resolve_tz_variable(name))
     try:
         return ZoneInfo.from_file(BytesIO(read_bytes(name, regular_only=True)))
-    except (OSError, ValueError, struct.error):
+    except OSError, ValueError, struct.error:
         return datetime.now().astimezone().tzinfo or UTC

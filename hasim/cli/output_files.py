@@ -28,5 +28,5 @@ def write_output(path: str, text: str, sources: Sequence[str]) -> None:
 def _is_stdout(path: str) -> bool:
     try:
         return os.path.samestat(os.stat(path), os.fstat(sys.stdout.fileno()))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False

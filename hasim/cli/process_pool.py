@@ -72,7 +72,7 @@ def _open_pool(workers: int) -> Iterator[Executor | None]:
         return
     try:
         executor = ProcessPoolExecutor(workers, initializer=_initialize_worker)
-    except (ImportError, NotImplementedError, OSError):  # a system without semaphores
+    except ImportError, NotImplementedError, OSError:  # a system without semaphores
         yield None
         return
     existing = active_children()

@@ -3,7 +3,7 @@
 import re
 from datetime import timedelta
 from numbers import Integral, Real
-from typing import Final, TypeAlias
+from typing import Final
 
 from hasim.core.cib.duration import read_duration
 from hasim.util.numpy_values import convert_timedelta64
@@ -17,7 +17,7 @@ _PRINTED_UNIT_SECONDS: Final = {
     **dict.fromkeys(("d", "日"), 86_400),
     **dict.fromkeys(("year", "years", "年"), 365 * 86_400),
 }
-Duration: TypeAlias = float | str | timedelta
+type Duration = float | str | timedelta
 """A number of seconds, a ``timedelta``, a text as hasim prints it ("1.5 h", "30 d"), or a Pacemaker duration."""
 
 

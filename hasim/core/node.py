@@ -26,10 +26,6 @@ class NodeKind(StrEnum):
     GUEST = "container"
 
 
-# Enum member lookup is slow in Python 3.11, and these members are used often.
-_CLUSTER, _GUEST = NodeKind.CLUSTER, NodeKind.GUEST
-
-
 @dataclass(slots=True, eq=False)
 class Node:
     """A node in the cluster. Nodes compare by identity. `position` is the index in natural name order."""
@@ -100,12 +96,12 @@ class Node:
     @property
     def is_remote(self) -> bool:
         """Whether this is a remote or guest node, which does not run the full cluster stack."""
-        return self.kind is not _CLUSTER
+        return self.kind is not NodeKind.CLUSTER
 
     @property
     def is_guest(self) -> bool:
         """Whether this is a guest node, which is launched by a cluster resource or a bundle."""
-        return self.kind is _GUEST
+        return self.kind is NodeKind.GUEST
 
     @property
     def launcher(self) -> Primitive | None:

@@ -2,13 +2,12 @@
 
 from collections.abc import Callable, Iterable
 from inspect import Parameter, signature
-from typing import Any, TypedDict, TypeVar
+from typing import Any, TypedDict
 
 from hasim.core.durations import Duration
 
 Score = float | str
 """A whole number, an infinite float, or a text such as "INFINITY"."""
-_Method = TypeVar("_Method", bound=Callable[..., Any])
 
 
 class ResourceSettings(TypedDict, total=False):
@@ -53,7 +52,7 @@ class ComparedSettings(TypedDict, total=False):
     command: str | Iterable[str | None] | None
 
 
-def show_keywords(settings: type) -> Callable[[_Method], _Method]:
+def show_keywords[Method: Callable[..., Any]](settings: type) -> Callable[[Method], Method]:
     """Return a decorator that shows the keys of a TypedDict in a method's signature, in place of ``**settings``.
 
     The method still receives only the keywords that were passed, in their order, and reports misspelled ones itself.
@@ -63,7 +62,7 @@ def show_keywords(settings: type) -> Callable[[_Method], _Method]:
         for name, annotation in settings.__annotations__.items()
     ]
 
-    def decorate(method: _Method) -> _Method:
+    def decorate(method: Method) -> Method:
         original = signature(method)
         *named, _ = original.parameters.values()
         method.__signature__ = original.replace(parameters=[*named, *keywords])  # type: ignore[attr-defined]

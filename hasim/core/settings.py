@@ -12,7 +12,7 @@ from functools import cache
 from itertools import count
 from math import inf
 from textwrap import indent
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from hasim.core import configuration, properties
 from hasim.core.cib import INFINITY, Cib, Element
@@ -30,7 +30,6 @@ from hasim.i18n import translate
 
 PREFERENCE_SCORE: Final = 100
 """The score of a preferred node for each primitive, unless the resource already prefers a node by another score."""
-_Method = TypeVar("_Method", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,7 +168,7 @@ def list_topic(topic: str) -> list[str]:
     return [name for name, setting in get_settings().items() if setting.topic == topic]
 
 
-def document_settings(method: _Method) -> _Method:
+def document_settings[Method: Callable[..., Any]](method: Method) -> Method:
     """Replace the line ``{settings}`` in a docstring with a list of all settings."""
     items = []
     for name, setting in get_settings().items():

@@ -1,9 +1,9 @@
 """The situations that an explanation can describe. Annotate a table with this type, so that mypy checks its entries."""
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 # fmt: off
-Situation: TypeAlias = Literal[
+type Situation = Literal[
     # A resource that runs, or is about to change
     "running", "running.assumed", "running.brief", "running.reported", "removed",
     "starts", "starts.unconfirmed", "moves", "moves.instance", "promotes", "demotes", "reloads",

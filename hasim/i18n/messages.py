@@ -48,7 +48,7 @@ def _format(template: str, fields: Mapping[str, object], lang: str, get_english:
     """Fill in a translation, or the English text if the translation's placeholders are invalid."""
     try:
         return template.format_map(fields)
-    except (LookupError, ValueError, AttributeError):
+    except LookupError, ValueError, AttributeError:
         english = get_english().format_map(fields)  # Raises again if the caller is at fault.
         logger.warning("%s: invalid placeholders in %r", PO_FILES[lang], template)
         return english

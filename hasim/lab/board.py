@@ -24,7 +24,6 @@ from hasim.lab.model.controller import BoardController
 from hasim.lab.model.lecture import ScriptRows
 from hasim.lab.notebook import (
     CELL,
-    PAGE,
     call_after_cell,
     display_output,
     find_variable_name,
@@ -374,8 +373,6 @@ class Board(widgets.Box):  # type: ignore[misc]
             bundle["text/plain"] = f"{translate('extensions.needed', self.lang)}\n\n{INSTALL_COMMAND}"
         model = {"version_major": 2, "version_minor": 0, "model_id": widget.model_id}
         display_output({**bundle, WIDGET_MIME_TYPE: model})
-        if PAGE.has_extension and widgets.__version__.startswith("7."):
-            print(translate("extensions.old_ipywidgets", self.lang))
 
     def _render_picture(self) -> str:
         """Render what replaces the Board for a reader without a kernel. A concealed cluster stays concealed."""

@@ -43,7 +43,7 @@ def install_extensions() -> None:
         if not files:
             raise UsageError(translate("extensions.not_found", lang, package=package))
         targets |= files
-        # Notebook 6 loads only the extensions that these files enable.
+        # nbclassic loads only the extensions that these files enable.
         targets |= _map_files(package, "etc/jupyter/nbconfig/", Path(jupyter_config_dir(), "nbconfig"))
     try:
         for source, target in targets.items():

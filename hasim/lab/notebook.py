@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from comm import DummyComm, create_comm
+from comm import create_comm
 from IPython import display as _display
 from IPython.core.getipython import get_ipython
 
@@ -58,12 +58,7 @@ def display_output(bundle: Mapping[str, Any], **options: Any) -> None:
 
 def send_to_page(target: str, data: Mapping[str, object]) -> None:
     """Send a message to the extension. A new comm for each message also reaches a page that has been reloaded."""
-    comm = create_comm(target_name=target, data=data)
-    if isinstance(comm, DummyComm) and get_parent_message():  # ipykernel 6.17 does not use the comm package.
-        from ipykernel.comm import Comm
-
-        comm = Comm(target_name=target, data=data)
-    comm.close()
+    create_comm(target_name=target, data=data).close()
 
 
 def display_markdown(text: str, **options: Any) -> None:

@@ -32,6 +32,6 @@ def read_anywidget_traits() -> dict[str, str]:
     """
     from anywidget import AnyWidget
 
-    prototype = AnyWidget()  # In Google Colab, this also enables third-party widgets.
+    prototype = AnyWidget()
     names = (f"_{part}_{key}" for part in ("model", "view") for key in ("name", "module", "module_version"))
     return {name: getattr(prototype, name) for name in names if hasattr(prototype, name)}

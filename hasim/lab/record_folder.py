@@ -38,7 +38,7 @@ def load_json(text: str) -> Any:
     """Parse JSON, or return the text itself, which is no valid record, if it is damaged."""
     try:
         return json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return text
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import pairwise
 from math import inf
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from matplotlib.axes import Axes
 
@@ -63,7 +63,7 @@ _BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
 _MAX_LABEL_LINES: Final = 5
 _MAX_SHARED_COLUMN_EM, _MAX_ENTRY_ROWS = 20, 2.5
 _KEY_ORDER: Final = ("verb", "key")
-_Bars: TypeAlias = tuple[ServiceBlock, list[Outage]]
+type _Bars = tuple[ServiceBlock, list[Outage]]
 """A block and its outages in the unit of the x axis."""
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from math import copysign
-from typing import Any, Final, NamedTuple, TypeVar, cast
+from typing import Any, Final, NamedTuple, cast
 
 import matplotlib as mpl
 import networkx as nx
@@ -99,9 +99,6 @@ class GraphDiagram(Diagram):
     header: float
 
 
-_D = TypeVar("_D", bound=Diagram)
-
-
 class _ScaledText(Text):
     """Text sized in data units, so that it still fits its box after a layout engine or the user resizes the Axes."""
 
@@ -150,7 +147,7 @@ def generate_limits(count: int) -> Iterator[int]:
         yield count
 
 
-def select_diagram(candidates: Iterable[_D], available: Point) -> _D:
+def select_diagram[D: Diagram](candidates: Iterable[D], available: Point) -> D:
     """Return the first candidate that is legible at the `available` size, falling back to the last candidate."""
     for candidate in candidates:
         if candidate.compute_scale(available) >= get_min_scale():

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from math import ceil
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 import networkx as nx
 from matplotlib.path import Path
@@ -21,7 +21,7 @@ from hasim.views.states import StateStyle
 
 LINE_HEIGHT: Final = 1.15
 DASHED: Final = (0, (2.5, 2))
-LineStyle: TypeAlias = str | tuple[float, tuple[float, ...]]
+type LineStyle = str | tuple[float, tuple[float, ...]]
 LINE_STYLES: Final[dict[str, LineStyle]] = {"solid": "-", "dotted": (0, (1, 1.5)), "dashed": DASHED}
 """The dash pattern for each `StateStyle.line`."""
 RULE_DASHES: Final = (4, 3)
@@ -213,8 +213,8 @@ class Shapes(NamedTuple):
         return Path.make_compound_path(*paths)
 
 
-PlainMark: TypeAlias = Label | Box | Rule | Segments | Hatch | Shapes
-Mark: TypeAlias = PlainMark | VertexLabel | Edge
+type PlainMark = Label | Box | Rule | Segments | Hatch | Shapes
+type Mark = PlainMark | VertexLabel | Edge
 
 
 def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:

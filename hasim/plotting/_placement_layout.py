@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 import networkx as nx
 from matplotlib.axes import Axes
@@ -39,7 +39,7 @@ from hasim.views.labels import join_with_commas
 from hasim.views.placement import RESOURCE_KINDS
 from hasim.views.states import RESOURCE_STATES
 
-PlacementGraph: TypeAlias = "nx.DiGraph[str]"
+type PlacementGraph = "nx.DiGraph[str]"
 
 # These lengths are multiples of the font size.
 _MIN_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT = 1.2, 5.2, 2.9, 1.7

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeAlias, overload
+from typing import TYPE_CHECKING, Any, overload
 
 from hasim.core.errors import check_name
 from hasim.replay.log.admin_node import choose_viewpoint
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 PLOT_KINDS = ("placement", "failcounts", "history", "constraints", "transition", "scores")
 _VIEWPOINT_KINDS = ("constraints", "transition", "scores")
 _STYLE_KEYWORDS = ("xlabel", "ylabel", "xticks", "yticks", "xlim", "ylim", "grid", "fontsize")
-_Names: TypeAlias = str | Iterable[str] | None
+type _Names = str | Iterable[str] | None
 
 
 class PlotAccessor:

@@ -8,7 +8,7 @@ from typing import Any, Final
 from hasim.replay.log.board_actions import INPUT_KEYS, find_board_action, resolve_input
 from hasim.replay.log.inputs import RunAction, SessionInput, SettleAction, parse_input
 from hasim.replay.log.steps import Step, run_step
-from hasim.replay.serialization import ReplayT
+from hasim.replay.replay import Replay
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
@@ -71,7 +71,7 @@ def resolve_inputs(world: World, inputs: Sequence[Mapping[str, Any]], tools: str
     return resolved
 
 
-def hide_history(session: ReplayT, count: int) -> ReplayT:
+def hide_history[ReplayT: Replay](session: ReplayT, count: int) -> ReplayT:
     """Return a fork in which the first `count` inputs are part of the setup, so that its history begins after them."""
     fork = session.fork()
     hidden = session.history[:count]
@@ -82,7 +82,7 @@ def hide_history(session: ReplayT, count: int) -> ReplayT:
     return fork
 
 
-def simulate(session: ReplayT, *inputs: Mapping[str, Any], settle: bool = True) -> ReplayT:
+def simulate[ReplayT: Replay](session: ReplayT, *inputs: Mapping[str, Any], settle: bool = True) -> ReplayT:
     """Apply inputs to a fork of the session and return the fork.
 
     Failed commands are ignored. By default, the cluster settles after each input.

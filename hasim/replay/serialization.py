@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from hasim.core.cib import CibError, Unsupported
 from hasim.core.errors import SessionError
@@ -15,7 +15,6 @@ from hasim.replay.replay import Replay
 from hasim.simulator.stack.status import cluster_status
 from hasim.util.execution_budget import WorkLimitExceeded, limit_work
 
-ReplayT = TypeVar("ReplayT", bound=Replay)
 _MASKING_REPLAYS = 3
 """The work that masking may take beyond `FREE_STEPS`, as a multiple of the session's own."""
 
@@ -47,14 +46,16 @@ def dumps(session: Replay) -> str:
     return format_session_file(session.replay.header, (step.input for step in session.history))
 
 
-def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None) -> ReplayT:
+def loads[ReplayT: Replay](
+    cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None
+) -> ReplayT:
     """Replay the text of a session file in a new instance of `cls`; see `hasim.Session.loads`."""
     header, rows = parse_session_file(text)
     if not SessionSize().allows(len(rows)):
         raise SessionSizeError(f"the session is too large to simulate: it has more than {MAX_INPUTS:,} inputs")
     try:
         session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
-    except (SessionError, Unsupported):
+    except SessionError, Unsupported:
         raise
     except (ValueError, CibError) as error:
         raise SessionError(str(error)) from error
@@ -72,7 +73,7 @@ def loads(cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | 
     return session
 
 
-def mask_secrets(session: ReplayT) -> ReplayT:
+def mask_secrets[ReplayT: Replay](session: ReplayT) -> ReplayT:
     """Return an equivalent session without the passwords that were typed; see `hasim.Session.mask_secrets`."""
     header = mask_header(session.replay.header, for_export=True)
     inputs = [step.input.to_json() for step in session.history]

@@ -19,7 +19,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from math import isinf
-from typing import Any, TypeVar
+from typing import Any
 
 MAX_STEPS = 1_000_000
 """The maximum number of steps per input."""
@@ -31,8 +31,6 @@ INPUT_STEPS, INPUT_STEPS_PER_SIZE = 300, 30
 """The work of inspecting the result of an input, even of one that does nothing."""
 _RECURSION_LIMIT = 20_000
 """The Python recursion limit needed to reach `MAX_DEPTH`. Python's limit also counts the caller's frames."""
-
-T = TypeVar("T")
 
 
 class BudgetExceeded(Exception):
@@ -214,7 +212,7 @@ def measure_format(*numbers: str | None) -> int:
     return sum(int(number[:10]) for number in digits if number.isdecimal())
 
 
-def get_cached(key: Any, make: Callable[[], T]) -> T:
+def get_cached[T](key: Any, make: Callable[[], T]) -> T:
     """Return ``make()``, cached under ``key`` for the lifetime of the current budget, if any."""
     budget = _current.get()
     if budget is None:

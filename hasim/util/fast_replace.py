@@ -6,12 +6,10 @@ import dataclasses
 from collections.abc import Callable
 from functools import cache
 from operator import attrgetter
-from typing import Any, TypeVar
-
-Value = TypeVar("Value")
+from typing import Any
 
 
-def replace(value: Value, /, **changes: Any) -> Value:
+def replace[Value](value: Value, /, **changes: Any) -> Value:
     """Replace fields as :func:`dataclasses.replace` does, but five times faster for classes with slots.
 
     Raise TypeError for an unknown field, or if ``__init__`` does more than assign the fields.

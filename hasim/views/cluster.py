@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Final, Literal, TypeAlias
+from typing import Final, Literal
 
 from hasim.core.cib import INFINITY
 from hasim.views.mechanisms import Mechanisms
@@ -24,7 +24,7 @@ PROMOTED_ROLES: Final = ("Promoted", "Master")
 ADDRESS, FENCE, CLONE, CONNECTION = "address", "fence", "each", "connection"
 """The values of `ResourceView.kind`, which also select the icons of the live view."""
 
-InstanceState: TypeAlias = Literal["running", "duplicate", "untracked", "pending", "dead", "failed", "blocked"]
+type InstanceState = Literal["running", "duplicate", "untracked", "pending", "dead", "failed", "blocked"]
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from itertools import combinations
-from typing import Final, TypeAlias, TypeVar
+from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.core.cib.timestamp import read_timestamp
@@ -91,8 +91,7 @@ def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
         condition.pending[leaf.pending_node.name] = leaf.pending_task
 
 
-ViewSource: TypeAlias = SessionLike | World | Cib | ClusterView
-_T = TypeVar("_T")
+type ViewSource = SessionLike | World | Cib | ClusterView
 
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
 # Cache recent views, because several renderers read each world and consecutive animations share one. Worlds are not
@@ -442,8 +441,8 @@ def _collect_resources(
         )
 
 
-def _merge_reports(reports: Mapping[str, Mapping[str, _T]]) -> dict[str, _T]:
+def _merge_reports[T](reports: Mapping[str, Mapping[str, T]]) -> dict[str, T]:
     """Merge the reports, using each node's own report for its value. Nodes without a report use the first report."""
-    first: Mapping[str, _T] = next(iter(reports.values()), {})
+    first: Mapping[str, T] = next(iter(reports.values()), {})
     others = {node: value for node, value in first.items() if node not in reports}
     return others | {node: report[node] for node, report in reports.items() if node in report}

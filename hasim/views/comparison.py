@@ -6,7 +6,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from itertools import product
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib.score import format_score
 from hasim.explain.explanation import MAX_SUMMARY_WORDS
@@ -23,7 +23,6 @@ from hasim.replay.history.timeline import Timeline, sum_periods
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import format_verb
 from hasim.replay.replay import Replay
-from hasim.replay.serialization import ReplayT
 from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
@@ -47,7 +46,6 @@ _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
 _RUN_NAMES: Final = ("original", "changed")
-_StepT = TypeVar("_StepT", HistoryAction, TimelineStep)
 ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
 """The change that is tried if a cluster with more nodes ignores the loss of quorum."""
 
@@ -81,7 +79,7 @@ def format_change(change: SettingChange, lang: str) -> str:
     return f"{format_setting(change, lang)}: {format_value(change.name, change.value, lang)}"
 
 
-def create_quorum_trial(builder: AlternativeBuilder[ReplayT]) -> AlternativeBuilder[ReplayT] | None:
+def create_quorum_trial[ReplayT: Replay](builder: AlternativeBuilder[ReplayT]) -> AlternativeBuilder[ReplayT] | None:
     """Return a builder for the same alternative with ``no-quorum-policy=stop``, or None if that is not worth trying.
 
     It is worth trying if the alternative has added nodes, but ignored a loss of quorum.
@@ -124,7 +122,7 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     return notes
 
 
-def _name_step(step: _StepT, steps: Sequence[_StepT], lang: str) -> str:
+def _name_step[StepT: (HistoryAction, TimelineStep)](step: StepT, steps: Sequence[StepT], lang: str) -> str:
     """Return the name of an action or a step, with its number if `steps` has several like it."""
     label = " ".join([format_verb(step.verb, lang), *step.targets])
     same = [other for other in steps if other.verb == step.verb and other.targets == step.targets]

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     import networkx as nx
 
-_Graph = TypeVar("_Graph", bound="nx.Graph[Any]")
 
-
-def flatten_attributes(graph: _Graph) -> _Graph:
+def flatten_attributes[Graph: nx.Graph[Any]](graph: Graph) -> Graph:
     """Remove unset attributes, join lists of names with spaces, and convert other containers to JSON, in place."""
     for attributes in (graph.graph, *graph.nodes.values(), *graph.edges.values()):
         for name, value in list(attributes.items()):

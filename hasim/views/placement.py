@@ -220,7 +220,7 @@ def _read_constraints(source: SchedulerInput) -> _Constraints:
             return cached_constraints
     try:
         constraints = list(iter_constraints(source.cib, source.decision.cluster))
-    except (CibError, Unsupported):  # The placement is still known.
+    except CibError, Unsupported:  # The placement is still known.
         constraints = []
     _RECENT.append((cache_key, constraints))
     return constraints

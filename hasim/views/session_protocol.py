@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from hasim.core.cib import Cib
 from hasim.core.cib.timestamp import read_timestamp
@@ -31,7 +31,7 @@ def get_language(source: object) -> str:
     return str(getattr(source, "lang", "en"))
 
 
-SchedulerSource: TypeAlias = SessionLike | World | Cib
+type SchedulerSource = SessionLike | World | Cib
 """A session, a world, or a CIB."""
 
 

@@ -95,7 +95,7 @@ def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]
     columns: list[tuple[TimelineStep, ...]] = []
     for column in zip(*sessions, strict=True):
         if any(step.shares_column for step in column):
-            columns[-1] = tuple(map(_merge_commands, columns[-1], column))
+            columns[-1] = tuple(map(_merge_commands, columns[-1], column, strict=False))
         else:
             columns.append(column)
 
@@ -103,7 +103,7 @@ def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]
     for identities, group in groupby(columns, key=_identify_column):
         run = list(group)
         if not identities:
-            run = [tuple(map(_merge_commands, *run))]
+            run = [tuple(map(_merge_commands, *run, strict=False))]
         elif len(run) >= _LONG_RUN_STEPS:
             run = [tuple(step._replace(repeats=len(run)) if step.verb else step for step in run[0])]
         merged += run

@@ -10,7 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from itertools import accumulate, pairwise
 from math import inf
-from typing import Final, TypeVar
+from typing import Final
 
 from hasim.views.timeline_blocks import Lane, ServiceBlock
 from hasim.views.timeline_series import ClientSeries, Outage, StepSeries
@@ -23,7 +23,6 @@ _LOOP_OUTAGES: Final = 5
 _POSITIONS_PER_COLUMN: Final = 400
 """Rounding to a grid limits the number of marks, however often a resource restarts."""
 _EPSILON_SECONDS: Final = 1e-6
-_V = TypeVar("_V")
 
 
 class Reaction:
@@ -159,7 +158,7 @@ class ColumnScale:
             state=self._convert(lane.state),
         )
 
-    def _convert(self, series: StepSeries[_V]) -> StepSeries[_V]:
+    def _convert[V](self, series: StepSeries[V]) -> StepSeries[V]:
         (_, initial), *changes = series.changes
         return StepSeries.from_changes(initial, [(self.locate(time), value) for time, value in changes])
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 from operator import itemgetter
-from typing import Final, Generic, NamedTuple, Self, TypeVar
+from typing import Final, NamedTuple, Self
 
 from hasim.i18n import has_message, translate
 from hasim.replay.history.actions import HistoryAction
@@ -25,26 +25,24 @@ LOST_STATES: Final = ("off", "offline", "unclean", "unfenced", "fenced", "inquor
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
 _EPSILON_SECONDS: Final = 1e-6
-_V = TypeVar("_V")
-_W = TypeVar("_W")
 
 
-class Period(NamedTuple, Generic[_V]):
+class Period[V](NamedTuple):
     """A value from `start` to `end` seconds. The initial period starts at -inf, and the current one ends at inf."""
 
     start: float
     end: float
-    value: _V
+    value: V
 
 
 @dataclass(frozen=True, slots=True)
-class StepSeries(Generic[_V]):
+class StepSeries[V]:
     """A value that changes at certain times. `changes` are (seconds, value) pairs, the first of which is at -inf."""
 
-    changes: tuple[tuple[float, _V], ...]
+    changes: tuple[tuple[float, V], ...]
 
     @classmethod
-    def from_changes(cls, initial: _V, changes: Iterable[tuple[float, _V]]) -> Self:
+    def from_changes(cls, initial: V, changes: Iterable[tuple[float, V]]) -> Self:
         """Create a series from chronological changes. Of those at the same time, the last one counts."""
         kept = [(-inf, initial)]
         previous = initial
@@ -55,13 +53,13 @@ class StepSeries(Generic[_V]):
         return cls(tuple(kept))
 
     @classmethod
-    def from_intervals(cls, rows: Iterable[tuple[_V, float, float | None]], start: float, default: _V) -> Self:
+    def from_intervals(cls, rows: Iterable[tuple[V, float, float | None]], start: float, default: V) -> Self:
         """Create a series that begins at `start` from chronological (value, start, end) rows.
 
         The value is `default` outside the rows. A row that has not ended has the end None.
         """
         initial = default
-        changes: list[tuple[float, _V]] = []
+        changes: list[tuple[float, V]] = []
         for index, (value, row_start, row_end) in enumerate(rows):
             if index == 0 and row_start <= start:
                 initial = value
@@ -71,13 +69,13 @@ class StepSeries(Generic[_V]):
         return cls.from_changes(initial, changes)
 
     @property
-    def current(self) -> _V:
+    def current(self) -> V:
         """The last value."""
         _, value = self.changes[-1]
         return value
 
     @property
-    def values(self) -> list[_V]:
+    def values(self) -> list[V]:
         """The values in chronological order."""
         return [value for _, value in self.changes]
 
@@ -90,7 +88,7 @@ class StepSeries(Generic[_V]):
         """Return the number of changes up to and including a time."""
         return bisect_right(self.changes, time, key=itemgetter(0))
 
-    def get(self, time: float) -> _V:
+    def get(self, time: float) -> V:
         """Return the value at a time."""
         _, value = self.changes[max(self._count_changes(time) - 1, 0)]
         return value
@@ -102,14 +100,14 @@ class StepSeries(Generic[_V]):
         first = max(self._count_changes(start - _EPSILON_SECONDS) - 1, 0)
         return type(self)(self.changes[first : self._count_changes(end)])
 
-    def combine(self, other: StepSeries[_W], function: Callable[[_V, _W], str]) -> StepSeries[str]:
+    def combine[W](self, other: StepSeries[W], function: Callable[[V, W], str]) -> StepSeries[str]:
         """Return the series of the states that `function` derives from the values of both series at each time."""
         times = sorted({-inf, *self.times, *other.times})
         changes = [(time, function(self.get(time), other.get(time))) for time in times]
         _, initial = changes[0]
         return StepSeries.from_changes(initial, changes)
 
-    def list_periods(self) -> list[Period[_V]]:
+    def list_periods(self) -> list[Period[V]]:
         """Return the period of each value."""
         ends = [*self.times, inf]
         return [Period(start, end, value) for (start, value), end in zip(self.changes, ends, strict=True)]

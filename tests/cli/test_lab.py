@@ -448,7 +448,7 @@ def test_jupyterlab_server_redirects_to_lesson(tmp_path: Path, port: int) -> Non
         assert (server.returncode, lines[4:]) == (0, ["", "JupyterLab を終了しました。"])
 
 
-def wait_for_redirect(address: str, server: "subprocess.Popen[bytes]") -> str:
+def wait_for_redirect(address: str, server: subprocess.Popen[bytes]) -> str:
     """Return the URL that the server redirects to, or "" if the server does not start."""
     end = time.monotonic() + 60
     while time.monotonic() < end and server.poll() is None:

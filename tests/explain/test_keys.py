@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from importlib.resources import files
 from pathlib import Path
-from typing import get_args
+from typing import TypeAliasType, get_args
 
 import pytest
 
@@ -23,6 +23,8 @@ def list_values(alias: object) -> set[str]:
     """Return the strings of a literal type, or of a union of such types."""
     if isinstance(alias, str):
         return {alias}
+    if isinstance(alias, TypeAliasType):
+        return list_values(alias.__value__)
     return {value for argument in get_args(alias) for value in list_values(argument)}
 
 

@@ -73,7 +73,7 @@ def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
     uv = [sys.executable, "-m", "uv"]
     target = ["--python", str(prefix)]
     for command in (
-        [*uv, "venv", "--python", sys.executable, str(prefix)],
+        [*uv, "venv", "--python", version, str(prefix)],
         [*uv, "pip", "install", *target, "--constraint", str(constraints), "pip", *base],
         [*uv, "pip", "install", *target, "--requirement", "binder/requirements.txt"],
         ["bash", "binder/postBuild"],
@@ -149,10 +149,8 @@ def parse_containerfile() -> list[tuple[str, str]]:
 
 def test_container_uses_pins_and_non_root_user() -> None:
     steps = parse_containerfile()
-    assert (
-        f"python:{(ROOT / 'binder' / 'runtime.txt').read_text(encoding='utf-8').strip().removeprefix('python-')}-"
-        in steps[0][1]
-    )
+    version = (ROOT / ".python-version").read_text(encoding="utf-8").strip()
+    assert f"python:{version}-" in steps[0][1]
     installs = [rest for name, rest in steps if name == "RUN" and "pip install" in rest]
     installs += [
         line

@@ -28,17 +28,8 @@ PRIVATE_PYTHON = re.compile(
     r"|setattr\((shell|kernel)\b|from (IPython|ipykernel|ipywidgets|anywidget|comm|jupyter\w*)\b.*(?<! as)[. ]_[a-z]"
 )
 NOTICE = ".hasim-incompatible"
-OLD_KERNEL = (
-    "ipython==7.34.0",
-    "ipykernel==6.17.1",
-    "traitlets==5.7.1",
-    "pandas==2.2.2",
-    "jupyter-client==7.4.9",
-    "nbclient==0.10.4",
-)
-"""The oldest declared versions, and two packages whose constraints would exclude them."""
-OLD_JUPYTERLAB = ("jupyterlab==4.7.0", "ipywidgets==8.1.2", "jupyterlab-widgets==3.0.10")
-NOTEBOOK_6 = ("notebook==6.5.7", "ipywidgets==7.7.1", "widgetsnbextension==3.6.10")
+OLDEST = ("ipython==9.12.0", "traitlets==5.14.3", "jupyterlab==4.7.0", "jupyter-server==2.21.0", "nbformat==5.11.0")
+"""The oldest declared versions of the packages that run, show, and store a notebook."""
 KILLS = {"kill-2": 1, "kill-node2-2": 2}
 ANSWERS = {
     "kill-3": "node2",
@@ -76,36 +67,6 @@ def create_environment(folder: Path, *requirements: str | Path) -> Path:
     install = [pytest.importorskip("uv").find_uv_bin(), "pip", "install", "-q", "--python", python]
     subprocess.run([*install, "-c", "constraints.txt", *requirements], check=True, cwd=folder)
     return python
-
-
-@pytest.mark.browser
-@pytest.mark.exhaustive
-def test_pip_keeps_the_versions_of_colab_and_kill_works_in_notebook_6(page: Any, tmp_path: Path) -> None:
-    python = create_environment(tmp_path / "venv", "pip", *OLD_KERNEL, *NOTEBOOK_6)
-    pip = [python, "-m", "pip"]
-    before = subprocess.check_output([*pip, "freeze"], text=True).splitlines()
-    subprocess.run([*pip, "install", "-q", "--no-compile", ROOT], check=True)
-    assert set(before) < set(subprocess.check_output([*pip, "freeze"], text=True).splitlines())
-
-    browser.write_notebook(tmp_path / "work" / "board.ipynb", browser.BOARD)
-    with browser.serve_unconfigured("notebook", tmp_path / "work", tmp_path / "settings", python) as server:
-        lab_page = LabPage(page, lambda _: server, "notebook-6")
-        page.set_viewport_size(LAPTOP)
-        page.goto(f"{server.address}/notebooks/board.ipynb?token={server.token}")
-        page.wait_for_function("() => window.Jupyter?.notebook?.kernel?.info_reply.status && Jupyter.WidgetManager")
-        page.get_by_role("button", name="Run", exact=True).click()
-        check_first_failover_is_plotted(page)
-        lab_page.save_screenshot("notebook-6")
-
-        saved = Session("tutorial")
-        saved.kill("httpd")
-        (tmp_path / "saved.jsonl").write_text(saved.dumps(), encoding="utf-8")
-        lab_page.open_tab("save")
-        with page.expect_file_chooser() as chooser:
-            page.click(".widget-upload")
-        chooser.value.set_files(tmp_path / "saved.jsonl")
-        lab_page.wait_for_resource("httpd", "node1", "1/3")
-        page.close()
 
 
 @pytest.mark.browser
@@ -165,7 +126,7 @@ def finish_lesson_1(lab_page: LabPage) -> None:
 @pytest.mark.browser
 @pytest.mark.exhaustive
 def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) -> None:
-    python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB)
+    python = create_environment(tmp_path / "venv", ROOT, *OLDEST)
     (tmp_path / "work").mkdir()
     with browser.serve_lab(tmp_path / "work", tmp_path / "settings", python=python) as server:
         lab_page = LabPage(page, lambda _: server, "oldest")
@@ -181,8 +142,7 @@ def test_lesson_1_works_in_oldest_declared_jupyter(page: Any, tmp_path: Path) ->
 @pytest.mark.browser
 @pytest.mark.exhaustive
 def test_nothing_from_a_stranger_runs_in_the_oldest_declared_versions(page: Any, tmp_path: Path) -> None:
-    oldest = ("matplotlib==3.9.0", "jupyter-server==2.19.0", "nbformat==5.10.2")
-    python = create_environment(tmp_path / "venv", ROOT, *OLD_KERNEL, *OLD_JUPYTERLAB, *oldest)
+    python = create_environment(tmp_path / "venv", ROOT, *OLDEST)
     page = page.context.new_page()  # This JupyterLab's own cell toolbar raises errors when cells are replaced.
     work = tmp_path / "work"
     for name in untrusted.FOLDERS:

@@ -6,8 +6,7 @@ from pathlib import Path
 import pytest
 from IPython.core.error import UsageError
 
-from hasim.lab import Board, extensions, install_extensions
-from hasim.lab.notebook import PAGE
+from hasim.lab import extensions, install_extensions
 
 
 @pytest.fixture(autouse=True)
@@ -40,13 +39,3 @@ def test_nothing_is_copied_if_a_package_is_missing(tmp_path: Path, monkeypatch: 
     with pytest.raises(UsageError, match="absent_package"):
         install_extensions()
     assert not (tmp_path / "data").exists()
-
-
-@pytest.mark.parametrize("has_extension", [True, False])
-def test_ipywidgets_7_is_reported_only_in_jupyterlab(
-    board: Board, has_extension: bool, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setattr("ipywidgets.__version__", "7.7.1")
-    monkeypatch.setattr(PAGE, "has_extension", has_extension)
-    board._ipython_display_()
-    assert ("-U ipywidgets" in capsys.readouterr().out) == has_extension

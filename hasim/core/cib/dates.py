@@ -34,7 +34,7 @@ def parse_date(text: str | None, zone: tzinfo = UTC) -> datetime | None:
     try:
         day = _read_day(match)
         return _add_time_of_day(day, match["time"], zone)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 
@@ -81,7 +81,7 @@ def add_period(start: datetime, period: Element) -> datetime | None:
         shifted = start.replace(year=year, month=month, day=day)
         names = ("weeks", "days", "hours", "minutes", "seconds")
         return shifted + timedelta(**{name: amount(name) for name in names})
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 

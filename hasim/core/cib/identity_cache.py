@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, TypeVar
-
-Argument = TypeVar("Argument")
-Value = TypeVar("Value")
+from typing import Any
 
 _CACHES: list[dict[int, Any]] = []
 
 
-def cache_by_identity(maxsize: int) -> Callable[[Callable[[Argument], Value]], Callable[[Argument], Value]]:
+def cache_by_identity[Argument, Value](
+    maxsize: int,
+) -> Callable[[Callable[[Argument], Value]], Callable[[Argument], Value]]:
     """Memoize a pure function of one argument by `id`; the cache is emptied when it reaches `maxsize` entries.
 
     Callers must not mutate the results. The cache keeps each argument alive so that its `id` cannot be reused, so

@@ -66,7 +66,7 @@ class HistoryEntry:
         # A transition key has the form ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
         try:
             return int(self.transition_key.split(":")[2])
-        except (IndexError, ValueError):
+        except IndexError, ValueError:
             return -1
 
 

@@ -479,7 +479,7 @@ class Task:
         try:
             keys = [harm.key for harm in self._find_harm(corrected)]
             known = [harm.key for harm in self._find_harm(attempt)] if keys else []
-        except (SessionError, Unsupported):  # The correction cannot be shown to be harmless.
+        except SessionError, Unsupported:  # The correction cannot be shown to be harmless.
             return True
         return any(key not in known for key in keys)
 

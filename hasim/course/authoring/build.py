@@ -39,7 +39,7 @@ from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
 from hasim.session import Session, SessionError
 
-Recorder = Callable[[Lesson, Edition, Sequence[tuple[str, str]]], Generator[tuple[RecordedCell, Session], None, None]]
+Recorder = Callable[[Lesson, Edition, Sequence[tuple[str, str]]], Generator[tuple[RecordedCell, Session]]]
 """A function that runs (id, source) pairs, and yields the recording and the lesson's cluster after each."""
 Reporter = Callable[[str], None]
 """A function that shows a line of progress, or a warning."""

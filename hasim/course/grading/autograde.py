@@ -245,7 +245,7 @@ def grade_session(
         problem = translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang)
     except SessionError as error:
         problem = translate("grade.no-session", lang, reason=error)
-    except (MemoryError, ExerciseError):
+    except MemoryError, ExerciseError:
         raise
     except Exception as error:  # Submitted files are untrusted.
         problem = translate("grade.error", lang, reason=f"{type(error).__name__}: {error}")
@@ -279,7 +279,7 @@ def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
 def _parse_object(line: str) -> Table:
     try:
         return dict(json.loads(line))
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return {}
 
 

@@ -298,7 +298,7 @@ class SubmissionReader:
             else:
                 with open_archive(BytesIO(data), self._lang) as archive:
                     self.read_entries(archive, archive.infolist(), path, depth + 1)
-        except (json.JSONDecodeError, RecursionError):
+        except json.JSONDecodeError, RecursionError:
             self.report(name, "grade.unreadable", reason=translate("grade.damaged-notebook", self._lang))
         except (OSError, ValueError) as error:
             self.report(name, "grade.unreadable", reason=getattr(error, "strerror", None) or error)
@@ -365,7 +365,7 @@ def read_exercise_name(text: str) -> str | None:
     """Return the exercise id from a session file's header: "" if absent, None if the header is invalid."""
     try:
         header = json.loads(text.lstrip().partition("\n")[0])
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     if not isinstance(header, dict) or "hasim" not in header:
         return None

@@ -74,7 +74,7 @@ class WorkerPool:
             worker.stdin.write(json.dumps(request).encode() + b"\n")
             worker.stdin.flush()
             grade = _parse_grade(worker.stdout.readline())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             _stop_worker(worker)
             return _create_crash_grade(worker.returncode, lang)
         self._idle.put(worker)
@@ -171,7 +171,7 @@ def _grade_in_child(
                 fields, modules = json.loads(receiver.recv_bytes())
                 return SessionGrade(**fields), modules
             return create_aborted_grade(translate("grade.timeout", options.lang, seconds=timeout)), []
-        except (EOFError, OSError):
+        except EOFError, OSError:
             child.join(timeout)
         finally:
             child.kill()

@@ -126,7 +126,7 @@ def parse_copy(data: Any) -> RecordCopy:
         return RecordCopy(NotebookRecord())
     try:
         return _parse_record(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return RecordCopy(NotebookRecord(), is_damaged=True)
 
 

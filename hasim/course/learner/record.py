@@ -104,7 +104,7 @@ class NotebookRecord:
                     bundle = output.get("data", {})
                     if MIME_TYPE in bundle:
                         parts.append(bundle[MIME_TYPE])
-        except (AttributeError, KeyError, TypeError):
+        except AttributeError, KeyError, TypeError:
             raise ValueError("not a Jupyter notebook") from None
         record = cls()
         for part in parts:

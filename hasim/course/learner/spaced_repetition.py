@@ -110,7 +110,7 @@ def read_attempts(folder: Path | None) -> list[PracticeAttempt]:
             row = json.loads(line)
             day = date.fromisoformat(row["day"])
             attempts.append(PracticeAttempt(str(row["exercise"]), day, bool(row["good"]), bool(row.get("helped"))))
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             continue
     return attempts
 

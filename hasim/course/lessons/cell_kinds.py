@@ -1,7 +1,7 @@
 """The role of each code cell of a lesson. It decides how the page shows the cell, and permits nothing."""
 
 from functools import lru_cache
-from typing import Final, Literal, TypeAlias, TypedDict
+from typing import Final, Literal, TypedDict
 
 from hasim.course.lessons.cell_parser import (
     CARD_FUNCTIONS,
@@ -12,7 +12,7 @@ from hasim.course.lessons.cell_parser import (
 )
 
 METADATA_KEY: Final = "hasim"
-CellKind: TypeAlias = Literal["setup", "step", "question", "exercise", "shell", "python"]
+type CellKind = Literal["setup", "step", "question", "exercise", "shell", "python"]
 CARD_KINDS: Final = ("step", "question")
 """The kinds of cells that wait for the learner instead of applying their inputs at once."""
 

@@ -169,7 +169,7 @@ def _read_arguments(
             return Variable(node.id)
         try:
             return ast.literal_eval(node)
-        except (ValueError, TypeError, OverflowError, RecursionError):
+        except ValueError, TypeError, OverflowError, RecursionError:
             raise _build_error(call, source) from None
 
     keywords = {}
@@ -185,7 +185,7 @@ def _parse_statements(source: str) -> list[ast.stmt]:
         return ast.parse(source).body
     except SyntaxError as error:
         raise CellSyntaxError((error.text or "").strip()) from None
-    except (ValueError, RecursionError, MemoryError):  # Null bytes, or nesting that is too deep for the parser.
+    except ValueError, RecursionError, MemoryError:  # Null bytes, or nesting that is too deep for the parser.
         raise CellSyntaxError(source.strip().partition("\n")[0]) from None
 
 

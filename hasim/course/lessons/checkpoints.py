@@ -78,7 +78,7 @@ def parse_cells(text: str) -> list[RecordedCell]:
     """Parse a checkpoint file, or raise SessionError."""
     try:
         cells = [RecordedCell(**json.loads(line)) for line in text.split("\n") if line]
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         cells = []
     if not cells or not cells[0].header:  # The first cell must have the session header that starts the cluster.
         raise SessionError("not a checkpoint file")

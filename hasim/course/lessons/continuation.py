@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from hasim.course.lessons.cell_kinds import CARD_KINDS
 from hasim.course.lessons.checkpoints import (
@@ -63,7 +63,7 @@ class Reset:
     is_in_use: bool = False
 
 
-Entry: TypeAlias = Keep | Credit | Reset
+type Entry = Keep | Credit | Reset
 
 
 class _Span(NamedTuple):

@@ -147,7 +147,7 @@ def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyRepor
     data = target.read_bytes() if target.exists() else b""
     try:
         saved = json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         # An interrupted save leaves nothing, null bytes, or the beginning of a JSON object.
         is_missing_or_truncated = data.lstrip(b"\0 \n")[:1] in (b"", b"{")
         if is_missing_or_truncated:
@@ -161,7 +161,7 @@ def _copy_lesson(folder: Path, name: Path, source: Path, report: LessonCopyRepor
         if METADATA_KEY in saved["metadata"]:
             return
         merge = merge_lesson(saved, installed, own_tables={})
-    except (AttributeError, KeyError, TypeError):  # It is JSON, but not a lesson.
+    except AttributeError, KeyError, TypeError:  # It is JSON, but not a lesson.
         return
     if merge.notebook != saved:
         back_up_sources(folder, name, merge)
@@ -261,7 +261,7 @@ def _find_edition() -> Edition | None:
 def _read_edition(path: str) -> Edition | None:
     try:
         name = read_lesson_name(json.loads(read_bytes(path, regular_only=True)))
-    except (OSError, ValueError, RecursionError):
+    except OSError, ValueError, RecursionError:
         return None
     return parse_edition(name.parent.name) if name else None
 

@@ -83,7 +83,7 @@ def _explain_impossible_input(session: Session, entry: Mapping[str, Any]) -> lis
     settled.settle()
     try:
         settled.apply(entry)
-    except (ValueError, CibError):
+    except ValueError, CibError:
         return list_causes(session)
     return ["The cluster is still reacting to an earlier input. Add { settle = true } before this one."]
 

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from hashlib import blake2b
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from hasim.course.activities.factory import classify_table
 from hasim.course.activities.revisions import compute_revision
@@ -30,8 +30,8 @@ _ACTIVITY_CALL: Final = re.compile(r'(?:your_turn|exercise|incident)\("([\w/-]+)
 _EXAM_NUMBER: Final = re.compile(r"\bNUMBER *= *\d+")
 _GENERATED_ID: Final = re.compile(r"[0-9a-f]{8}(-[0-9a-f-]{27})?")
 
-Cell: TypeAlias = dict[str, Any]
-Notebook: TypeAlias = dict[str, Any]
+type Cell = dict[str, Any]
+type Notebook = dict[str, Any]
 
 
 class CellVersion(NamedTuple):

@@ -32,7 +32,7 @@ class Prediction:
     time: float
     before: Session | None = field(default=None, compare=False, repr=False)
 
-    def grade(self, session: Session) -> "GradedPrediction":
+    def grade(self, session: Session) -> GradedPrediction:
         """Compare the answer with the session's current state."""
         return GradedPrediction(self, self.question.solve(session, self.before), session.time)
 
@@ -91,6 +91,6 @@ class PredictionLog:
                         prediction = Prediction(ClusterQuestion(kind, resource, node), answer, time)
                         self.graded.append(GradedPrediction(prediction, truth, revealed))
 
-    def to_frame(self) -> "pd.DataFrame":
+    def to_frame(self) -> pd.DataFrame:
         """Return one row per graded prediction."""
         return build_frame([result.to_row() for result in self.graded], COLUMNS)

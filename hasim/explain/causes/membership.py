@@ -288,7 +288,7 @@ def _read_corosync_files(world: World, node: str) -> CorosyncState | None:
     """Return the state with which Corosync would start now, or None if it would fail."""
     try:
         return read_files(Simulation(world), node, pid=0)
-    except (ConfError, StartupError):
+    except ConfError, StartupError:
         return None
 
 

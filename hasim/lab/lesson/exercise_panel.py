@@ -12,7 +12,7 @@ from datetime import date
 from enum import IntEnum
 from functools import partial
 from itertools import takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
@@ -46,7 +46,6 @@ from hasim.replay.log.inputs import SOLUTION_KEY, format_session_file, parse_inp
 from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session
 
-ActivityT = TypeVar("ActivityT", bound=Activity)
 _PARTIAL_INFIX = "/partial-"
 _SHOWS_HINT_KEY = "shows_hint"
 
@@ -67,7 +66,7 @@ def identify_attempt(exercise: Activity) -> str:
     return f"{exercise.name}#{hash_text(start)}"
 
 
-def _list_revisions(activity: ActivityT) -> list[ActivityT]:
+def _list_revisions[ActivityT: Activity](activity: ActivityT) -> list[ActivityT]:
     """Build an activity from each version of its definition, oldest first, with the same seed."""
     tools = detect_command_language()
     revisions: list[ActivityT] = []
@@ -79,7 +78,7 @@ def _list_revisions(activity: ActivityT) -> list[ActivityT]:
     return revisions or [activity]
 
 
-def find_saved_revision(activity: ActivityT, header: Mapping[str, Any]) -> ActivityT | None:
+def find_saved_revision[ActivityT: Activity](activity: ActivityT, header: Mapping[str, Any]) -> ActivityT | None:
     """Return the revision in which a saved session continues, or None. A task gets its latest goals."""
     matches = [each for each in _list_revisions(activity) if each.setup.matches_header(header, each.name)]
     if isinstance(activity, Question):
@@ -761,5 +760,5 @@ def parse_result(data: Any) -> ExerciseResult | None:
         trial = tuple(map(dict, data.get("trial", ())))
         warnings = tuple(map(str, data.get("warnings", ())))
         return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]), trial, warnings)
-    except (TypeError, KeyError, ValueError):
+    except TypeError, KeyError, ValueError:
         return None

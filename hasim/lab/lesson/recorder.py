@@ -64,7 +64,7 @@ def open_shell() -> Iterator[Any]:
 
 def record_cells(
     lesson: Lesson, edition: Edition, cells: Sequence[tuple[str, str]]
-) -> Generator[tuple[RecordedCell, Session], None, None]:
+) -> Generator[tuple[RecordedCell, Session]]:
     """Run (id, source) pairs, starting with the set-up cell. Yield the recording and the cluster after each."""
     with chdir(lesson.folder or "."), open_shell() as shell:
         register_activities(lesson.activities)

@@ -68,8 +68,7 @@ def match_completions(context: completer.CompletionContext) -> Any:
     return {"completions": completions, "matched_fragment": line[start:column], "suppress": True}
 
 
-# Before IPython 8.6, a matcher cannot see which cell the word is in, so this one completes nothing.
-matcher: Any = completer.context_matcher()(match_completions) if hasattr(completer, "context_matcher") else lambda _: []
+matcher: Any = completer.context_matcher()(match_completions)
 
 
 def get_help(code: str, cursor: int) -> str:

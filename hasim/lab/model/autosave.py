@@ -39,7 +39,7 @@ ProgressCallback = Callable[[int, int], None]
 EXAMPLE_KEY = "example"
 """The header entry that identifies the example of an outage, which must not replace the user's cluster in the file."""
 
-_autosaves_by_path: "WeakValueDictionary[str, Autosave]" = WeakValueDictionary()
+_autosaves_by_path: WeakValueDictionary[str, Autosave] = WeakValueDictionary()
 """The autosave that writes to each file. Rerunning a cell transfers the file to its new Board."""
 
 

@@ -19,7 +19,7 @@ class BranchSet:
         self._sessions = {self.name: session}
 
     @classmethod
-    def from_sessions(cls, branches: Mapping[str, Session], current_name: str, lang: str) -> "BranchSet":
+    def from_sessions(cls, branches: Mapping[str, Session], current_name: str, lang: str) -> BranchSet:
         """Create a branch set from existing sessions."""
         branch_set = cls(branches[current_name], lang)
         default_name = branch_set.name

@@ -41,7 +41,7 @@ class MenuItem:
     label: str
     action: Callable[[], None] = lambda: None
     checked: bool | None = None
-    submenu: tuple["MenuItem", ...] = ()
+    submenu: tuple[MenuItem, ...] = ()
     warning: str = ""
 
 

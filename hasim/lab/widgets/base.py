@@ -58,11 +58,9 @@ def create_upload(text: str, accept: str, on_upload: Callable[[bytes], None]) ->
     upload = widgets.FileUpload(accept=accept, description=text, tooltip=text, layout=widgets.Layout(width="auto"))
 
     def receive(change: dict[str, Any]) -> None:
-        is_mapping = isinstance(change["new"], dict)  # ipywidgets 7
-        files = change["new"].values() if is_mapping else change["new"]
-        for file in files:
+        for file in change["new"]:
             on_upload(bytes(file["content"]))
-        upload.set_trait("value", {} if is_mapping else ())  # The same file can then be chosen again.
+        upload.value = ()  # The same file can then be chosen again.
 
     upload.observe(receive, "value")
     return upload

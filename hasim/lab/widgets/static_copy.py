@@ -19,7 +19,7 @@ HIDE_DEAD_WIDGET = f""".jp-OutputArea-child:has(+ * > * > .hasim-static-copy):no
 {_EXPORT} :is(.hasim-live, .hasim-controls) {{ display: none !important; }}"""
 HIDE_PREVIEW_NOTE = ".hasim-preview-note { display: none; }"
 """A notebook that has been run has results, so its export omits the line on how to get them."""
-LIVE_WIDGETS: "WeakKeyDictionary[widgets.Widget, StaticCopy]" = WeakKeyDictionary()
+LIVE_WIDGETS: WeakKeyDictionary[widgets.Widget, StaticCopy] = WeakKeyDictionary()
 """The widgets that have been displayed in cells, and their copies."""
 
 

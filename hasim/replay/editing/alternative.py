@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from math import inf
-from typing import Generic
 
 from hasim.core.errors import SessionError, UnknownNameError, check_name
 from hasim.core.settings import check_setting_name, get_settings
@@ -28,11 +27,11 @@ from hasim.replay.log.inputs import (
     repair_surrogates,
 )
 from hasim.replay.log.steps import Step, count_initial
-from hasim.replay.serialization import ReplayT
+from hasim.replay.replay import Replay
 from hasim.simulator.stack import World
 
 
-class AlternativeBuilder(Generic[ReplayT]):
+class AlternativeBuilder[ReplayT: Replay]:
     """Build the alternative one input at a time, so that a caller can show progress, cancel, and continue.
 
     Parameters

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import namedtuple
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from hasim.core.cib import INFINITY, Cib
 from hasim.core.cib.score import format_score, parse_score
@@ -85,10 +85,7 @@ class ConstraintSummary(NamedTuple):
         return _format_summary(self)
 
 
-Summary = TypeVar("Summary", ResourceSummary, ConstraintSummary)
-
-
-class Summaries(tuple[Summary, ...]):
+class Summaries[Summary: (ResourceSummary, ConstraintSummary)](tuple[Summary, ...]):
     """A tuple whose items can also be looked up by ID. It prints as a table."""
 
     def __repr__(self) -> str:
@@ -96,7 +93,7 @@ class Summaries(tuple[Summary, ...]):
             return "()"
         rows = [self[0]._fields, *([_format_cell(value) for value in item] for item in self)]
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-        return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+        return "\n".join("  ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in rows)
 
     def __getitem__(self, key: Any) -> Any:
         if not isinstance(key, str):

@@ -11,7 +11,6 @@ from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.timeline import sum_periods
 from hasim.replay.log.inputs import JOINED_KEY, PAUSE_KEY, SessionInput, SettleAction
 from hasim.replay.replay import Replay
-from hasim.replay.serialization import ReplayT
 from hasim.simulator.stack.daemons.transition_engine import DEFAULT_RECHECK_INTERVAL_MS
 
 STILL_DOWN_SECONDS: Final = 60
@@ -20,7 +19,7 @@ _TIMER_SECONDS: Final = 660
 """How long to wait for any timer to end an outage that both runs have. Only failure timeouts can extend it."""
 
 
-def observe_runs(builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT]:
+def observe_runs[ReplayT: Replay](builder: AlternativeBuilder[ReplayT]) -> tuple[ReplayT, ReplayT]:
     """Return copies of the original and the finished alternative that end equally long after the last action.
 
     They continue until both have come to rest or, if a service is down in both, until a timer ends that in one.

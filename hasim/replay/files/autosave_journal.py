@@ -124,7 +124,7 @@ def drop_partial_line(text: str) -> str:
         return text
     try:
         json.loads(rest)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return complete + newline
     return text
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib
 from hasim.core.roles import Role
@@ -31,8 +31,6 @@ from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
-
-RecordT = TypeVar("RecordT", bound=EventRecord)
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
@@ -180,7 +178,7 @@ class Episode:
         """Whether the cluster has acted on a resource or a node."""
         return bool(self.select(records.OperationStartRecord, records.FenceRequestRecord))
 
-    def select(self, *types: type[RecordT]) -> list[RecordT]:
+    def select[RecordT: EventRecord](self, *types: type[RecordT]) -> list[RecordT]:
         """Return the records of these types."""
         return [record for record in self.records if isinstance(record, types)]
 

@@ -1,9 +1,9 @@
 """The kinds of effects, triggers, and outcomes. Annotate a table with these types, so that mypy checks its entries."""
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 # fmt: off
-EffectKind: TypeAlias = Literal[
+type EffectKind = Literal[
     # Processes and resources
     "killed", "killed.daemon", "killed.resource", "killed.indirectly", "died", "crashed",
     "crash_loop", "crash_loop.end", "frozen", "frozen.corosync", "resumed", "resumed.corosync",
@@ -35,12 +35,12 @@ EffectKind: TypeAlias = Literal[
 ]
 """The kind of an effect, or of the trigger of an episode. Its message is ``caption.<kind>``."""
 
-EffectCategory: TypeAlias = EffectKind | Literal[
+type EffectCategory = EffectKind | Literal[
     "constraint", "fault", "fenced", "interface", "machine", "maintenance", "node", "operation", "quorum",
     "resource", "role", "service", "software", "unmanaged",
 ]
 """A kind of effect, or the part of one before its first dot."""
 # fmt: on
 
-OutcomeKind: TypeAlias = Literal["started", "restarted", "moved", "stopped", "promoted", "demoted"]
+type OutcomeKind = Literal["started", "restarted", "moved", "stopped", "promoted", "demoted"]
 """What the cluster did to a primitive. Its message is ``reaction.event.<kind>``."""

@@ -340,7 +340,7 @@ def _get_role(primitive: str, activity: ServingPrimitives, catalog: SampledConfi
 
 
 def _are_identical(first: Sequence[object], second: Sequence[object]) -> bool:
-    return len(first) == len(second) and all(map(is_, first, second))
+    return len(first) == len(second) and all(map(is_, first, second, strict=False))
 
 
 def _find_diskless(sim: Simulation, node: str, catalog: SampledConfiguration) -> set[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
 from hasim.replay.history.episodes import list_episodes
@@ -31,10 +31,6 @@ from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.http_client import OK
 from hasim.simulator.stack.status.records import FailCountRecord, FenceSuccessRecord
 from hasim.simulator.stack.status.service_availability import Service, ServicePartKind
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
-Row = TypeVar("Row")
 
 
 class _StepTrace(NamedTuple):
@@ -431,7 +427,7 @@ def _find_workers(samples: Iterable[StateSample]) -> tuple[PlacementInterval, ..
     return tuple(PlacementInterval(name, node, "", start, end) for (name, node), _, start, end in rows)
 
 
-def _find_rows(
+def _find_rows[Value, Row](
     row_type: Callable[[str, Value, float, float | None], Row], states: Iterable[tuple[float, Mapping[str, Value]]]
 ) -> tuple[Row, ...]:
     """Return the result of `find_intervals` as instances of `row_type`."""
@@ -545,7 +541,9 @@ def _read_providers(samples: Sequence[StateSample], resource: str) -> Iterator[t
             yield time, {}
 
 
-def find_intervals(states: Iterable[tuple[float, Mapping[Key, Value]]]) -> list[tuple[Key, Value, float, float | None]]:
+def find_intervals[Key, Value](
+    states: Iterable[tuple[float, Mapping[Key, Value]]],
+) -> list[tuple[Key, Value, float, float | None]]:
     """Convert (time, mapping) pairs to (key, value, start, end) rows.
 
     If several states have the same time, only the last is used. The initial state is always kept.

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import groupby
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from hasim.replay.log.inputs import PATH_FAULTS, FaultAction
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
 
-Sides: TypeAlias = tuple[tuple[str, ...], ...]
+type Sides = tuple[tuple[str, ...], ...]
 """The nodes on each side of a partition. An intact network has one side."""
 
 

@@ -195,7 +195,7 @@ def replay_snapshots(world: World, session_input: SessionInput, counts: Collecti
         with limit_input():
             apply_input(sim, session_input)
         sim.take_snapshots()
-    except (_SnapshotsComplete, BudgetExceeded):
+    except _SnapshotsComplete, BudgetExceeded:
         pass  # The replay ends early after the last snapshot, or at the limit of its budget.
     return sim.snapshots
 

@@ -58,7 +58,7 @@ def is_complete_command(command: str) -> bool:
             parse(command)
     except IncompleteInputError:
         return False
-    except (ShellSyntaxError, UnsupportedSyntaxError, NestingTooDeep, BudgetExceeded):
+    except ShellSyntaxError, UnsupportedSyntaxError, NestingTooDeep, BudgetExceeded:
         return True  # Running the command reports the problem.
     return True
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from importlib import import_module
-from typing import Any, TypeVar
+from typing import Any
 
 from hasim.simulator.engine.events import EventRecord, ScheduledEvent
 from hasim.util.execution_budget import BudgetExceeded, BudgetPause, charge_work, spend
@@ -15,14 +15,13 @@ _STEPS_PER_EVENT = 100
 _MAX_TIME_MS = 100 * 365 * 86_400_000
 """The latest simulated time. An input that waits longer is interrupted."""
 
-Data = TypeVar("Data")
-Handler = Callable[[Any, ScheduledEvent[Data]], Any]
+type Handler[Data] = Callable[[Any, ScheduledEvent[Data]], Any]
 """A function that takes the running `EventLoop` and an event."""
 
 _handlers: dict[type, list[Handler[Any]]] = {}
 
 
-def on(data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
+def on[Data](data_type: type[Data]) -> Callable[[Handler[Data]], Handler[Data]]:
     """Declare a handler for events whose data has exactly this type. A type can have several handlers."""
 
     def declare(handler: Handler[Data]) -> Handler[Data]:
@@ -83,7 +82,7 @@ class EventLoop:
         if self._dormant.pop(number, None) is None:
             self._canceled.add(number)
 
-    def list_pending(self, *types: type[Data]) -> list[ScheduledEvent[Data]]:
+    def list_pending[Data](self, *types: type[Data]) -> list[ScheduledEvent[Data]]:
         """Return the scheduled events of these types, earliest first."""
         return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._canceled)
 

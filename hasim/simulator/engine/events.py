@@ -8,7 +8,7 @@ from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 Data_co = TypeVar("Data_co", covariant=True)
 
 
-class ScheduledEvent(NamedTuple, Generic[Data_co]):
+class ScheduledEvent(NamedTuple, Generic[Data_co]):  # noqa: UP046 (mypy would infer invariance)
     """A queued event: the handlers for the type of ``data`` are called at ``time`` (ms since the start).
 
     ``number`` identifies the event and breaks ties in scheduling order. A positive ``period`` (ms) marks an event

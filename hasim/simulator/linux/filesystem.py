@@ -251,7 +251,7 @@ class FileSystem:
         old, new = self.entries, other.entries
         if old is new:
             return True
-        changed = list(compress(old, map(is_not, old.values(), map(new.get, old))))
+        changed = list(compress(old, map(is_not, old.values(), map(new.get, old), strict=False)))
         if len(old) != len(new) or not all(map(new.__contains__, changed)):  # Otherwise, no path was added.
             changed += new.keys() - old.keys()
         return all(path.startswith(but) for path in changed)

@@ -1,11 +1,11 @@
 """The keys of claims. Annotate a table with these types, so that mypy checks its entries."""
 
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from hasim.replay.history.kinds import EffectCategory, EffectKind
 
 # fmt: off
-ClaimKey: TypeAlias = EffectKind | Literal[
+type ClaimKey = EffectKind | Literal[
     "",  # A claim without text, which only marks a moment.
     # Several effects in one clause, and shorter wordings
     "fault.cut.links", "fault.heal.links", "fault.unplug.links", "fault.plug.links", "fault.unplug.brief",
@@ -31,5 +31,5 @@ ClaimKey: TypeAlias = EffectKind | Literal[
 """The type of a claim. Its message is ``caption.<key>``."""
 # fmt: on
 
-ClaimFamily: TypeAlias = ClaimKey | EffectCategory | Literal["availability", "failed", "impact", "result"]
+type ClaimFamily = ClaimKey | EffectCategory | Literal["availability", "failed", "impact", "result"]
 """The key of a claim, or the part of one before its first dot."""

@@ -44,7 +44,7 @@ def list_screens(card: Card) -> set[range]:
     """Return the steps that one caption can describe: the whole card, or an input and the waits after it."""
     inputs = {index: card.session.history[index].input.to_json() for index in card.steps}
     starts = [index for index in card.steps if not inputs[index].keys() & {"wait", "settle"}]
-    return {card.steps, *map(range, starts, [*starts[1:], card.steps.stop])}
+    return {card.steps, *map(range, starts, [*starts[1:], card.steps.stop], strict=False)}
 
 
 @pytest.mark.exhaustive(sample=2)

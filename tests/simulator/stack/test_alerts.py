@@ -138,7 +138,7 @@ def test_failed_agent_is_only_logged(prepare: str, journal: list[str], log_file:
         lines = re.findall(r"(?im)^.*pacemaker-execd.*(?:alert|error).*$", output)
         # One alert is sent for the start, and one for the first monitor operation.
         assert len(lines) == 2 * len(patterns), lines
-        assert all(map(re.search, patterns * 2, lines)), lines
+        assert all(map(re.search, patterns * 2, lines, strict=False)), lines
 
 
 @pytest.mark.parametrize(("mode", "runs"), [(700, False), (711, False), (755, True)])

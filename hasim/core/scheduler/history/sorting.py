@@ -6,7 +6,6 @@ Corresponds to `pe__is_newer_op` and `calculate_active_ops` in Pacemaker.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.scheduler.history.result_codes import AgentStatus, ExecutionStatus
@@ -23,10 +22,7 @@ def sort_by_age(operations: Sequence[HistoryEntry]) -> list[HistoryEntry]:
     return merge_sort(newest_entry_first, lambda left, right: compare_age(left, right, same_node=True))
 
 
-Item = TypeVar("Item")
-
-
-def merge_sort(items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
+def merge_sort[Item](items: list[Item], compare: Callable[[Item, Item], int]) -> list[Item]:
     """Sort items in ascending order with merge sort.
 
     `compare_age` is not transitive, because a pending operation may appear older than one entry but newer than an

@@ -28,5 +28,5 @@ def explain_answer(question: ClusterQuestion, answer: str, before: Session, afte
     explainer = next(each for each in EXPLAINERS if hasattr(each, f"_explain_{question.kind}"))
     try:
         return join_sentences(dict.fromkeys(explainer(question, answer, truth, before, after, lang).explain()), lang)
-    except (LookupError, Unsupported):  # No cluster is running, or it does not know the resource.
+    except LookupError, Unsupported:  # No cluster is running, or it does not know the resource.
         return ""

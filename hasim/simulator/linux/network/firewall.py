@@ -160,7 +160,7 @@ def _translate_all(files: FileSystem, settings: ZoneSettings, zone: str, *kinds:
         for value in list_values(settings, zone, kind):
             try:
                 yield from translate_setting(files, kind, value)
-            except (ValueError, Unsupported):
+            except ValueError, Unsupported:
                 continue  # firewalld skips invalid entries in files that were edited by hand.
 
 
@@ -258,7 +258,7 @@ def read_ufw_rules(files: FileSystem) -> list[FilterRule]:
     for line in files.read(UFW_RULES).splitlines():
         try:
             rules.append(parse_rule(line.split()[2:]))
-        except (ValueError, Unsupported):
+        except ValueError, Unsupported:
             continue
     return rules
 

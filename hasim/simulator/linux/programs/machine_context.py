@@ -5,7 +5,6 @@ from __future__ import annotations
 import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from hasim.simulator.linux.filesystem import FileSystem, make_file_error
 from hasim.simulator.linux.kernel_parameters import SYSRQ_TRIGGER, trigger_sysrq
@@ -22,8 +21,6 @@ _MAX_DISK_CHARACTERS = 50_000_000
 """The maximum total size of a machine's files, in characters."""
 _ENTRIES_PER_STEP = 100
 """The number of file system entries that can be copied per budget step."""
-
-T = TypeVar("T")
 
 
 class PowerLostError(Exception):
@@ -161,7 +158,7 @@ class MachineContext(ProgramContext):
         """Process events until systemd has finished the jobs of the given units."""
         finish_jobs(self.sim, self.node, units)
 
-    def run_once(self, effect: Callable[[], T]) -> T:
+    def run_once[T](self, effect: Callable[[], T]) -> T:
         """Return ``effect()``. The call is not repeated when a program, such as an agent, reruns after a wait."""
         return effect()
 

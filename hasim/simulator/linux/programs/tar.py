@@ -112,7 +112,7 @@ def _parse_archive(text: str) -> _Members:
                 raise error
             fields = int(mode), str(owner), str(group), float(mtime), str(target)
             members[str(name)] = FileEntry(FileType(kind), FileContent().append(str(content)), *fields)
-    except (TypeError, ValueError, OverflowError, RecursionError):
+    except TypeError, ValueError, OverflowError, RecursionError:
         raise error from None
     return members
 

@@ -209,7 +209,7 @@ def _queue_start(sim: MutableWorld, node: str, name: str, seen: set[str], kind: 
     seen.add(name)
     try:
         unit = _load(sim, node, name)
-    except (UnknownUnitError, MaskedUnitError):
+    except UnknownUnitError, MaskedUnitError:
         return
     for needed in _list_dependencies(unit):
         _queue_start(sim, node, needed, seen)

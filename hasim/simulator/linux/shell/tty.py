@@ -147,7 +147,7 @@ class Tty:
     def read_line(self, prompt: str, *, echo: bool = True, checkpoint: ReplCheckpoint | None = None) -> str | None:
         """Return the next line, or None for Ctrl-D. Raises TerminalInterrupt for Ctrl-C."""
         if not self.is_replaying:
-            self.has_side_effects = any(map(is_not, self._initial, self.snapshot()))
+            self.has_side_effects = any(map(is_not, self._initial, self.snapshot(), strict=False))
             if checkpoint is None or not self.typeahead or self.has_side_effects:
                 raise TerminalWait(LineRequest(prompt, echo, checkpoint))
             self.checkpoint, self.position = checkpoint, len(checkpoint.replies)

@@ -92,7 +92,7 @@ def reject_unsupported(sim: Simulation, node: str) -> None:
     """Raise Unsupported if corosync.conf uses a feature that is not simulated. An invalid file is ignored."""
     try:
         conf = _load_conf(sim, node)
-    except (ConfError, StartupError):
+    except ConfError, StartupError:
         return
     for unsupported in _find_unsupported(sim, node, conf):
         raise unsupported

@@ -13,7 +13,7 @@ from typing import Any
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
-from hasim.simulator.engine.event_loop import Data, Handler
+from hasim.simulator.engine.event_loop import Handler
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import update_stack
 from hasim.simulator.stack.world import Simulation
@@ -28,7 +28,7 @@ def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:
     return not stack.frozen.isdisjoint(roles) or (is_waiting and "controld" in roles)
 
 
-def requires(
+def requires[Data](
     *roles: str, nodes: Callable[[Simulation, ScheduledEvent[Any]], Iterable[str]] | None = None
 ) -> Callable[[Handler[Data]], Handler[Data]]:
     """Defer an event handler while any of the given daemons is frozen.
@@ -60,7 +60,7 @@ def requires(
     return decorate
 
 
-def defer(sim: Simulation, handler: Handler[Data], event: ScheduledEvent[Data]) -> None:
+def defer[Data](sim: Simulation, handler: Handler[Data], event: ScheduledEvent[Data]) -> None:
     """Add an event to the backlog of its node."""
     update_stack(sim, event.node, backlog=(*sim.stacks[event.node].backlog, (handler, event)))
 

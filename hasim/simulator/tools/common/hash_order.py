@@ -6,9 +6,6 @@ Simulated tools use it to print their lists in the same order.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _PRIMES = {8: 7, 16: 13, 32: 31, 64: 61, 128: 127, 256: 251, 512: 509}
 
@@ -21,7 +18,7 @@ def _hash(text: str) -> int:
     return value
 
 
-def sort_in_hash_order(items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
+def sort_in_hash_order[T](items: Iterable[T], key: Callable[[T], str], *, as_list: bool = False) -> list[T]:
     """Sort items in the iteration order of a GLib hash table, assuming that they were inserted in the given order.
 
     With `as_list`, use the reverse order, as `g_hash_table_get_values()` does.

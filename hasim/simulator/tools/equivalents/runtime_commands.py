@@ -107,7 +107,7 @@ def _parse_tool_form(name: str, arguments: Sequence[str]) -> Form | None:
     options = [replace(option, simulated=True) for option in known.options]
     try:
         parsed = parse_args(options, arguments)
-    except (UsageError, CibError):
+    except UsageError, CibError:
         return None
     given = {
         ("node" if option == "host" else option): value

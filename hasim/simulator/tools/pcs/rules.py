@@ -10,14 +10,12 @@ import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from hasim.core.cib import Element
 from hasim.core.cib.dates import parse_date
 from hasim.simulator.tools.pcs.errors import PcsError
 from hasim.simulator.tools.pcs.ids import make_unique_id, sanitize_id
 
-_T = TypeVar("_T")
 Pairs = tuple[tuple[str, str], ...]
 
 TYPE_PATTERNS = {
@@ -229,7 +227,7 @@ class _DefaultsRuleParser(_RuleParser):
     def take_keyword(self, *words: str) -> str:
         return self.take(rf"(?ai:{'|'.join(words)})(?![\w$])")[0].lower()
 
-    def attempt(self, parse: Callable[[], _T]) -> _T | None:
+    def attempt[T](self, parse: Callable[[], T]) -> T | None:
         """Return the result of `parse`, or None without consuming input if it fails."""
         start = self.at
         try:

@@ -60,7 +60,7 @@ def list_unreachable_runs(sim: Simulation, node: str, line: str, error: str) -> 
     """Return the records for a line that could not reach its node: those of its commands that need no expansion."""
     try:
         items = parse(line).items
-    except (ShellSyntaxError, BudgetExceeded):
+    except ShellSyntaxError, BudgetExceeded:
         return ()
     time = sim.time / 1000
     dialect = sim.machines[node].dialect

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from hasim.core.cib import CibError, Unsupported
 from hasim.simulator.linux.filesystem import FileSystem
@@ -30,8 +30,6 @@ from hasim.simulator.tools.runtime.live_access import NodeContext
 from hasim.simulator.tools.runtime.program_recorder import describe_refusal
 from hasim.simulator.tools.runtime.shell_runner import MachineHost, make_login_state
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, isolate_execution, spend
-
-T = TypeVar("T")
 
 _STEPS_PER_RUN = 300_000
 """The execution budget for one run, which is enough for about 2,000 commands."""
@@ -102,7 +100,7 @@ class _Journal:
     def append(self, label: str, value: object = None, error: Exception | None = None) -> None:
         self.entries.append(_Entry(label, value, error, self.sim.machines[self.node].files, self.sim.time))
 
-    def run_once(self, label: str, effect: Callable[[], T]) -> T:
+    def run_once[T](self, label: str, effect: Callable[[], T]) -> T:
         """Return the recorded result of the next effect, or execute and record it."""
         if not self.is_replaying:
             try:
@@ -151,7 +149,7 @@ class _ScriptContext(NodeContext):
             can_resume = self.run.programs == ["systemctl"] and not isinstance(self.sim, ScratchCluster)
             raise _Suspended if can_resume else _refuse_wait(self.run)
 
-    def run_once(self, effect: Callable[[], T]) -> T:
+    def run_once[T](self, effect: Callable[[], T]) -> T:
         return self.run.unfinished.run_once("", effect)
 
 
@@ -177,7 +175,7 @@ class _ScriptHost(MachineHost):
     def now(self) -> float:
         return super().now if self.run.programs else self._latest.time / 1000
 
-    def run_once(self, label: str, effect: Callable[[], T]) -> T:
+    def run_once[T](self, label: str, effect: Callable[[], T]) -> T:
         return effect() if self.run.programs else self.run.journal.run_once(label, effect)
 
     def start_background(self, arguments: list[str]) -> int:

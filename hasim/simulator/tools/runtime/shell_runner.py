@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from hasim.core.cib import CibError, Unsupported
 from hasim.core.cib.cluster_connection import ClusterConnection
@@ -62,8 +62,6 @@ from hasim.simulator.tools.runtime.program_recorder import (
 )
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 from hasim.util.execution_budget import BudgetExceeded, NestingTooDeep, charge_work, limit_execution, spend
-
-T = TypeVar("T")
 
 _STARTUP_SECONDS = {"crm": 0.48, "pcs": 0.43, "scp": 0.2, "ssh": 0.2}
 _EXIT_SECONDS = {"crm": 0.12, "pcs": 0.07}
@@ -227,7 +225,7 @@ def render_live_output(world: World, wait: TerminalWait) -> str:
                     )
     except (Unsupported, UnsupportedSyntaxError, CibError) as refusal:
         screen.append(f"{describe_refusal(refusal)}\n")
-    except (BudgetExceeded, NestingTooDeep, PowerLostError):
+    except BudgetExceeded, NestingTooDeep, PowerLostError:
         screen.append("^C\n")
     if sim.time == world.time and (
         sim.event_count != world.number
@@ -277,7 +275,7 @@ def run_text(
     except NestingTooDeep:
         streams.err("not simulated by hasim: commands nested this deeply\n")
         return REFUSED
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         if not re.search(r"\d{300}", text):  # Python cannot convert much longer numbers to a float or an int.
             raise
         streams.err("not simulated by hasim: numbers with hundreds of digits\n")
@@ -382,7 +380,7 @@ class MachineHost:
         """The simulated time, in seconds."""
         return self.sim.time / 1000
 
-    def run_once(self, label: str, effect: Callable[[], T]) -> T:
+    def run_once[T](self, label: str, effect: Callable[[], T]) -> T:
         """Return ``effect()``. `script_host` overrides this to skip it when a script is run again."""
         return effect()
 

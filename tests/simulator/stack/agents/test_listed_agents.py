@@ -41,7 +41,9 @@ def test_every_listed_agent_is_installed() -> None:
 def test_every_stub_agent_starts(standard: str) -> None:
     stubs = [name for name in LISTED if name.startswith(standard) and is_stub(name)]
     session = start_cluster()
-    session.write("node1", "/root/all.crm", "\n".join(map(format_primitive, range(len(stubs)), stubs)) + "\n")
+    session.write(
+        "node1", "/root/all.crm", "\n".join(map(format_primitive, range(len(stubs)), stubs, strict=False)) + "\n"
+    )
     result = session.run("node1", "crm -F configure load update /root/all.crm")
     session.settle()
     assert result.stderr.count("is a stub in hasim") == len(stubs) > 70

@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence
-from typing import TypeVar
 
 __all__ = ["COLLECTIVES", "NOW", "RESOURCES", "MutableCib"]
 
@@ -16,8 +15,6 @@ _SECTIONS = ("crm_config", "nodes", "resources", "constraints")
 _AFTER = (
     *("nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults", "acls", "tags", "alerts"),
 )
-
-Value = TypeVar("Value")
 
 
 class MutableCib:
@@ -34,11 +31,11 @@ class MutableCib:
 
     # Random choices
 
-    def one(self, *values: Value) -> Value:
+    def one[Value](self, *values: Value) -> Value:
         """Choose one of the values."""
         return self.random.choice(values)
 
-    def some(self, values: Sequence[Value], most: int = 3) -> list[Value]:
+    def some[Value](self, values: Sequence[Value], most: int = 3) -> list[Value]:
         """Choose up to `most` distinct values."""
         return self.random.sample(list(values), min(len(values), self.random.randint(1, most)))
 

@@ -170,7 +170,7 @@ def _print_table(context: MachineContext, parsed: ParsedOptions, rows: list[list
         return
     widths = [max(map(len, column)) for column in zip(*shown, strict=True)]
     border = "+" + "".join("-" * (width + 2) + "+" for width in widths)
-    lines = ["| " + " | ".join(map(str.ljust, row, widths)) + " |" for row in shown]
+    lines = ["| " + " | ".join(map(str.ljust, row, widths, strict=False)) + " |" for row in shown]
     context.out("\n".join([border, *([lines.pop(0), border] if has_header else []), *lines, border, ""]))
 
 

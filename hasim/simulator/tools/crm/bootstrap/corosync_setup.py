@@ -23,7 +23,7 @@ def load_conf(host: Host) -> CorosyncConf:
     """Return the editable corosync.conf of a host. Raises CommandError if it is missing or malformed."""
     try:
         return CorosyncConf(host.files.read(PATH))
-    except (OSError, CorosyncConfError):
+    except OSError, CorosyncConfError:
         raise CommandError(f"{PATH} is not readable on {host.name}") from None
 
 

@@ -146,7 +146,7 @@ def _commit(shell: CrmShell, name: str) -> bool:
     try:
         shadow = Cib.parse(shell.context.files.read(get_shadow_path(shell.context, name)))
         live = shell.live.query()
-    except (CibError, NotConnectedError):
+    except CibError, NotConnectedError:
         return False
     changed = live.with_section(shadow.configuration)
     changed = changed.with_root_attributes({"validate-with": shadow.root.get("validate-with")})

@@ -59,7 +59,7 @@ def read_known_hosts(machine: Machine) -> dict[str, KnownHost]:
             name: KnownHost(str(entry["dest_list"][0]["addr"]), int(entry["dest_list"][0]["port"]), entry["token"])
             for name, entry in entries.items()
         }
-    except (OSError, ValueError, LookupError, TypeError, AttributeError):
+    except OSError, ValueError, LookupError, TypeError, AttributeError:
         return {}
 
 
@@ -81,7 +81,7 @@ def read_tokens(machine: Machine) -> list[str]:
     """Return the tokens that a machine's pcsd accepts."""
     try:
         return [entry["token"] for entry in json.loads(machine.files.read(TOKENS))]
-    except (OSError, ValueError, LookupError, TypeError):
+    except OSError, ValueError, LookupError, TypeError:
         return []
 
 
