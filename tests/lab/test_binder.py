@@ -22,6 +22,15 @@ ROOT = Path(__file__).resolve().parents[2]
 CONTENT_REPOSITORY = "https://git.invalid/you/lessons"
 
 
+def copy_repository(target: Path) -> Path:
+    """Copy the files that Binder uses. repo2docker rejects the links in a working copy's virtual environments."""
+    for name in ("hasim", "notebooks", "binder"):
+        shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__", ".hasim"))
+    for name in ("LICENSE", "README.md", "hatch_build.py", "pyproject.toml"):
+        shutil.copy(ROOT / name, target)
+    return target
+
+
 def read_pins() -> dict[str, str]:
     text = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8")
     return dict(re.findall(r"^([\w-]+)==(\S+)", text, re.MULTILINE))
@@ -45,11 +54,11 @@ def test_pins_satisfy_project_requirements() -> None:
 
 
 @pytest.mark.packaging
-def test_repo2docker_generates_dockerfile() -> None:
+def test_repo2docker_generates_dockerfile(tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
-    command = [sys.executable, "-m", "repo2docker", "--no-build", "--debug", str(ROOT)]
+    command = [sys.executable, "-m", "repo2docker", "--no-build", "--debug", str(copy_repository(tmp_path))]
     result = subprocess.run(command, capture_output=True, text=True, timeout=120)
-    assert result.returncode == 0
+    assert result.returncode == 0, result.stderr
     assert "./binder/postBuild" in result.stdout + result.stderr
 
 
@@ -104,11 +113,7 @@ def publish_lesson(folder: Path, environment: dict[str, str]) -> dict[str, str]:
 def test_binder_links_open_installed_and_pulled_lesson_on_one_server(page: Any, tmp_path: Path) -> None:
     pytest.importorskip("repo2docker")
     pytest.importorskip("uv")
-    home = tmp_path / "home"
-    for name in ("hasim", "notebooks", "binder"):
-        shutil.copytree(ROOT / name, home / name, ignore=shutil.ignore_patterns("__pycache__", ".hasim"))
-    for name in ("LICENSE", "README.md", "hatch_build.py", "pyproject.toml"):
-        shutil.copy(ROOT / name, home)
+    home = copy_repository(tmp_path / "home")
     environment = build_image_environment(tmp_path / "env", home) | {"HOME": str(home)}
     environment |= publish_lesson(tmp_path / "lessons", environment)
     port = browser.find_free_port()
