@@ -97,7 +97,7 @@ def _graph(text: str) -> dict[str, list[str]]:
     rows: dict[str, list[str]] = {}
     for synapse in ET.fromstring(text).iter("synapse"):
         inputs = sorted(_key(element) for trigger in synapse.iter("trigger") for element in trigger)
-        for element in synapse.find("action_set") or ():
+        for element in synapse.findall("action_set/*"):
             rows[_key(element)] = inputs
     return rows
 
