@@ -71,8 +71,9 @@ def build_image_environment(prefix: Path, repository: Path) -> dict[str, str]:
     version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
     lock = (conda / f"environment.py-{version}-linux-64.lock").read_text(encoding="utf-8")
     constraints = prefix.with_name("base-image.txt")
-    locked = re.findall(r"/([\w.-]+)-([\d.]+)-py[^-/]*\.(?:conda|tar)", lock)
-    constraints.write_text("".join(f"{name}=={number}\n" for name, number in locked), encoding="utf-8")
+    locked = dict(re.findall(r"/([\w.-]+)-([\d.]+)-py[^-/]*\.(?:conda|tar)", lock))
+    del locked["certifi"]  # It has only certificates, and an index may lack conda's release of them.
+    constraints.write_text("".join(f"{name}=={number}\n" for name, number in locked.items()), encoding="utf-8")
     base = re.findall(r"(?m)^- ([\w-]+)==", (conda / f"environment.py-{version}.yml").read_text(encoding="utf-8"))
     assert "notebook" in base
     base = [name.removesuffix("-singleuser") for name in base]
