@@ -51,7 +51,8 @@ function makeSelectable(element: HTMLElement, selection: string, ...labels: (str
   element.tabIndex = 0;
   element.setAttribute("role", "button");
   element.setAttribute("aria-haspopup", "menu");
-  element.setAttribute("aria-label", labels.filter(Boolean).join(", "));
+  // Voice control needs a name that has the visible text, so a label must not replace that text.
+  element.setAttribute(element.textContent ? "aria-description" : "aria-label", labels.filter(Boolean).join(", "));
   return element;
 }
 
