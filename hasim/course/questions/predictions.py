@@ -1,5 +1,7 @@
 """The learner's predictions and their results."""
 
+from __future__ import annotations
+
 from collections.abc import Callable
 from dataclasses import astuple, dataclass, field
 from typing import TYPE_CHECKING, Any
