@@ -132,7 +132,7 @@ def run(args: Namespace) -> ExitStatus:
     elif sys.stderr.isatty():
         print(translate("class_report.offer", args.lang), file=sys.stderr)
     if feedback_folder:
-        with show_progress("Writing feedback") as progress:
+        with show_progress("Translating feedback") as progress:
             translated = translate_grades(found.submissions, learners, options, progress)
         _write_feedback(translated, report.max_points, feedback_folder, sources)
         print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)

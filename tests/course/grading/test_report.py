@@ -1,6 +1,7 @@
 """Tests of the class report, on a class of 30 with a planted mistake and two planted copies."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -121,6 +122,15 @@ def test_each_learner_gets_feedback_in_own_language(tmp_path: Path) -> None:
     assert (MOVE in ann, MOVE in ken, MOVE in report) == (False, True, True)
     hint = get_exercise(TASK).table["misconceptions"]["move-without-clear"]["hint"]
     assert (hint["ja"][:20] in ken, hint["en"][:20] in ken, "未達成の目標" in ken) == (True, False, True)
+
+
+def test_progress_counts_the_feedback_that_is_translated(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    submit(tmp_path / "ann.ipynb", [play([CLEANUP])], {})
+    submit(tmp_path / "ken.ipynb", [play([CLEANUP, MOVE]).replace('"lang": "en"', '"lang": "ja"')], {})
+    assert main(["grade", str(tmp_path), "-o", str(tmp_path / "grades.csv")]) == 0
+    progress = [line for line in capsys.readouterr().err.splitlines() if re.fullmatch(r".+: \d+ of \d+", line)]
+    assert progress == ["Grading: 2 of 2", "Translating feedback: 1 of 1"]
+    assert len(list((tmp_path / "grades-feedback").iterdir())) == 2
 
 
 def test_feedback_files_stay_in_folder_and_apart() -> None:
