@@ -43,7 +43,8 @@ def test_export_shows_answers_and_figures_without_widget_reprs(lab_page: LabPage
     panel.locator(".hasim-exercise .hasim-card-verdict", has_text="✘").wait_for()
     lab_page.save_screenshot("wrong-quiz-answer")
     assert page.locator(".hasim-static-copy:visible").count() == 0
-    lab_page.read_saved("Your answer: node3", "✔ Correct", "is ruled out", "<figure")
+    # The record also has the hint and can be saved first. Only the card's output has the label.
+    lab_page.read_saved("Your answer: node3", "✔ Correct", "Hint: node1 is ruled out", "<figure")
 
     with lab_page.open_export() as export:
         text = export.locator("body").inner_text()

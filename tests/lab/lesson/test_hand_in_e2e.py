@@ -175,6 +175,7 @@ def test_completed_lesson_is_downloaded_graded_and_exported(lab_page: LabPage, t
         ("Di", "", "", "01-failover.ipynb: cannot be read: the file is damaged or incomplete"),
     ]
 
+    lab_page.save()
     with lab_page.open_export() as export:
         text = export.locator("body").inner_text()
         predictions = sum(source.startswith("%%predict") for source in cells.values())
