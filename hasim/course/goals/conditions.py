@@ -686,8 +686,8 @@ class ConditionChecker:
                 return False
             if not (command or changes):
                 return is_outcome(action.node, step.result.exit)
-            runs = (run for line, run in iter_commands(step) if re.match(command, line))
-            return any(is_outcome(run.node, run.status) and (run.has_intervened or not changes) for run in runs)
+            matches = (each for each in iter_commands(step) if re.match(command, each.line))
+            return any(is_outcome(run.node, code) and (run.has_intervened or not changes) for _, code, run in matches)
 
         # Only the steps up to and including the one in which `before` starts count.
         steps = []

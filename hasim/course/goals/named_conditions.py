@@ -5,7 +5,6 @@ Archived tasks refer to these names and arguments, so add a new check instead of
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Collection, Mapping
 from itertools import product
 from math import inf
@@ -14,7 +13,7 @@ from typing import Final
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
 from hasim.course.goals.changes import normalize_element
-from hasim.course.goals.commands import iter_commands
+from hasim.course.goals.commands import has_simulated_after, has_simulated_location, has_started_at_boot
 from hasim.course.goals.queries import (
     find_element,
     fork_at_start,
@@ -302,22 +301,6 @@ def can_log_in(session: Session) -> bool:
     return False
 
 
-def has_simulated_after(session: Session, pattern: str) -> bool:
-    """Return whether a simulation has run since an input matched the regular expression `pattern`.
-
-    The simulation of a harmless change prints no trace of it, and the copy can be a file, a shadow, or crm's own.
-    """
-    has_matched = False
-    for step in session.history:
-        has_matched = has_matched or bool(re.search(pattern, str(step.input.to_json())))
-        if not has_matched:
-            continue
-        for line, run in iter_commands(step):
-            if re.match("crm_simulate|crm .*(ptest|simulate)", line) and not run.status:
-                return True
-    return False
-
-
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
@@ -384,6 +367,8 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
     "simulated-after": has_simulated_after,
+    "simulated-location": has_simulated_location,
+    "started-at-boot": has_started_at_boot,
     "same-resources": has_same_resources,
     "unchanged": is_unchanged,
 }

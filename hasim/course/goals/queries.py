@@ -159,12 +159,16 @@ def has_rebooted(session: Session, node: str) -> bool:
     return machine.on and machine.booted > session.replay.initial_world.machines[node].booted
 
 
-def has_rebooted_into_cluster(session: Session, node: str) -> bool:
-    """Return whether the machine has booted since the session began, at a time when another node ran Pacemaker."""
+def has_rebooted_into_cluster(session: Session, node: str, unit: str = "") -> bool:
+    """Return whether the machine has booted since the session began, at a time when another node ran Pacemaker.
+
+    With `unit`, only a boot that started this systemd unit counts.
+    """
     worlds = (session.replay.initial_world, *(step.world for step in session.history))
     for before, after in pairwise(worlds):
         peers = (after.machines[peer] for peer in session.nodes if peer != node)
-        has_booted = after.machines[node].booted > before.machines[node].booted
+        boots = after.machines[node].boots[len(before.machines[node].boots) :]
+        has_booted = any(not unit or unit in boot.units for boot in boots)
         if has_booted and any(peer.is_active("pacemaker.service") for peer in peers):
             return True
     return False

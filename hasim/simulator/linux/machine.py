@@ -154,12 +154,13 @@ class Boot:
     """One boot of a machine.
 
     ``time`` is when it started, and ``shutdown`` is when it ended in an orderly way, both in ms. ``journal_offset`` is
-    the number of characters that earlier boots wrote to the journal.
+    the number of characters that earlier boots wrote to the journal. ``units`` are the enabled units that it started.
     """
 
     time: int = 0
     journal_offset: int = 0
     shutdown: int | None = None
+    units: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

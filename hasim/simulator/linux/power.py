@@ -97,12 +97,13 @@ def _boot(sim: MutableWorld, event: ScheduledEvent[BootCompletionDue]) -> None:
     machine = with_kernel(sim.machines[event.node])
     machine = with_modules(machine, list_boot_modules(machine.files), sim.now)
     selinux = _configured_selinux(machine)
-    boots = (*machine.boots, Boot(sim.time, len(machine.journal)))
+    units = tuple(list_boot_units(machine.files))
+    boots = (*machine.boots, Boot(sim.time, len(machine.journal), units=units))
     sim.machines[event.node] = replace(machine, boots=boots, selinux=selinux)
     syslog(sim, event.node, "systemd", "Startup finished.", 1)
     sim.emit(MachineBooted(), event.node)
     sim.emit(NetworkChanged(), event.node)
-    systemd.start_all(sim, event.node, list_boot_units(sim.machines[event.node].files))
+    systemd.start_all(sim, event.node, units)
 
 
 def _configured_selinux(machine: Machine) -> SELinuxMode:

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum, auto
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from hasim.core.cib import Cib
 
 
 class Refusal(Enum):
@@ -36,6 +40,26 @@ class SentSignal(NamedTuple):
     pid: int
 
 
+class CrmSubcommand(NamedTuple):
+    """A command that crm ran, whether from its arguments, its prompt, or a script."""
+
+    path: tuple[str, ...]
+    """The levels and the command, without abbreviations and aliases, such as ``("crm", "resource", "move")``."""
+    arguments: tuple[str, ...]
+    """The remaining words. They begin with the command if that is unknown."""
+    status: int
+    """0 or 1. A change at the ``configure`` prompt succeeds before it is committed."""
+    shadow: str = ""
+    """The shadow CIB that was in use."""
+
+
+class SimulatedCib(NamedTuple):
+    """A CIB for which ``crm_simulate`` computed a transition, and the node's live CIB at that moment."""
+
+    cib: Cib
+    live: Cib | None
+
+
 @dataclass(slots=True)
 class ProgramNotes:
     """The facts that a running program reports."""
@@ -43,7 +67,13 @@ class ProgramNotes:
     refusal: Refusal | None = None
     refused_names: list[str] = field(default_factory=list)
     signals: list[SentSignal] = field(default_factory=list)
-    script: str = ""
+    subcommands: list[CrmSubcommand] = field(default_factory=list)
+    simulations: list[SimulatedCib] = field(default_factory=list)
+    read_live_cib: Callable[[], Cib | None] = lambda: None
+
+    def note_simulation(self, cib: Cib) -> None:
+        """Report that the program has shown what the cluster would do with a CIB."""
+        self.simulations.append(SimulatedCib(cib, self.read_live_cib()))
 
     def refuse(self, reason: Refusal, *names: str) -> None:
         """Report a reason for failing, and what it concerns. The first specific reason is kept."""

@@ -92,3 +92,23 @@ def test_takedown_names_its_command_and_signal():
     assert (record.resource, record.node, record.command, record.signal) == ("httpd", "node1", "pkill", TERM)
     assert record.time == 3200
     assert record.text == "httpd on node1 was taken down by the pkill command"
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        {"run": "crm res migrate web node2; crm resource stop nosuch"},
+        {"run": "crm", "typed": ["resource", "move web node2", "stop nosuch", "\x04"]},
+        {"run": "crm resource", "typed": ["move web node2", "stop nosuch", "\x04"]},
+        {"run": "printf 'resource\\nmove web node2\\nstop nosuch\\n' | crm"},
+        {"run": "echo 'crm resource move web node2; crm resource stop nosuch' > s; chmod +x s; ./s"},
+    ],
+)
+def test_crm_records_each_subcommand_with_its_level_and_status(data):
+    session = Session("tutorial")
+    session.apply({"at": "node1", **data})
+    recorded = [each[:3] for program in session.history[-1].programs for each in program.subcommands]
+    assert recorded == [
+        (("crm", "resource", "move"), ("web", "node2"), 0),
+        (("crm", "resource", "stop"), ("nosuch",), 1),
+    ]

@@ -125,7 +125,6 @@ def _run(shell: CrmShell, words: list[str], file: str) -> int:
             shell.console.error(f"[Errno 2] No such file or directory: '{file}'")
             shell.context.err(USAGE + "\n")
             return 2
-    shell.context.notes.script = text
     return _run_lines(shell, text)
 
 

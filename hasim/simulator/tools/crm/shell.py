@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from hasim.core.cib import Cib, Unsupported
 from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.simulator.linux.program_notes import CrmSubcommand
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import lookup, run_program
 from hasim.simulator.tools.common.shadow_cib import open_shadow
@@ -50,6 +51,8 @@ class CrmShell:
         self.stack = [root]
         self._mark = 1
         self.command_name = ""
+        self._current: CrmSubcommand | None = None
+        """The record of the running line, once its command is known."""
         self._draft: DraftCib | None = None
         self.read: Cib | None = None
         """The CIB as it was when editing began."""
@@ -200,6 +203,19 @@ class CrmShell:
         except ValueError as error:
             self.console.error(f"{'None' if not self.command_name else self.qualified_name}: {error}")
             return self._return_to(self._mark) and False
+        self._current = None
+        succeeded = False
+        try:
+            succeeded = self._run_words(words)
+        except QuitShell as end:
+            succeeded = end.succeeded
+            raise
+        finally:
+            if self._current:
+                self.context.notes.subcommands.append(self._current._replace(status=0 if succeeded else 1))
+        return succeeded
+
+    def _run_words(self, words: list[str]) -> bool:
         command: CrmCommand | None = None
         try:
             command, arguments = self._descend(words)
@@ -221,15 +237,21 @@ class CrmShell:
             self.command_name = word
             entry = self.level.find(word, old=self.context.dialect.has_crmsh_2)
             if entry is None:
+                self._begin([], [word, *rest])
                 if self.is_interactive and not self.is_in_transit and lookup(word):
                     self.context.report_notice("crm-prompt", name=word)
                 raise CommandError("No such command")
             self._announce(word, entry)
             self.command_name = word if self.context.dialect.has_crmsh_2 else entry.name
             if isinstance(entry, CrmCommand):
+                self._begin([entry.name], rest)
                 return entry, rest
             self.enter(entry)
         return None, []
+
+    def _begin(self, names: list[str], arguments: list[str]) -> None:
+        path = ("crm", *(level.name for level in self.stack[1:]), *names)
+        self._current = CrmSubcommand(path, tuple(arguments), 0, self.shadow)
 
     def _announce(self, word: str, entry: CrmCommand | CommandLevel) -> None:
         if self.context.dialect.has_crmsh_2 or word == entry.name:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final, NamedTuple
 
 from hasim.core.cib import CibError, Unsupported
@@ -30,6 +31,7 @@ from hasim.simulator.linux.shell.tty import TerminalWait
 from hasim.simulator.linux.shell.word_parser import ShellSyntaxError, UnsupportedSyntaxError
 from hasim.simulator.stack.faults.takedowns import TakedownWatch
 from hasim.simulator.stack.settle import is_only_monitoring
+from hasim.simulator.stack.status.cluster_status import get_node_cib
 from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.world import Simulation
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
@@ -168,14 +170,14 @@ class ProgramRecorder:
 
     @property
     def notes(self) -> ProgramNotes:
-        """Where the innermost running program reports. Of one that is not recorded, only a script's signals count."""
+        """Where the innermost running program reports. A script's programs report to it, except for refusals."""
         if not self._open or self._is_in_event:
             return ProgramNotes()
         current = self._open[-1]
         if not self._hidden_depth:
             return current.notes
         is_script = registry.lookup(current.run.name) is None
-        return ProgramNotes(signals=current.notes.signals if is_script else [])
+        return replace(current.notes, refusal=None, refused_names=[]) if is_script else ProgramNotes()
 
     @contextmanager
     def observe_event(self) -> Iterator[None]:
@@ -212,6 +214,7 @@ class ProgramRecorder:
             parent.run = replace(parent.run, is_piped=False)  # Only its first command continues the pipeline.
         is_wrapper = is_function or not words or run.name in _WRAPPERS
         current = _OpenRun(run=run, is_wrapper=is_wrapper, takedowns=TakedownWatch(sim))
+        current.notes.read_live_cib = partial(get_node_cib, sim, node)
         self._open.append(current)
         try:
             yield current
@@ -250,7 +253,8 @@ class ProgramRecorder:
             is_connection_lost=current.is_connection_lost,
             has_intervened=current.has_intervened,
             signals=tuple(current.notes.signals),
-            script=current.notes.script,
+            subcommands=tuple(current.notes.subcommands),
+            simulations=tuple(current.notes.simulations),
             victims=tuple(current.takedowns.victims),
         )
         self.runs.append(run)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from hasim.core.cib import Dialect
-from hasim.simulator.linux.program_notes import Refusal, SentSignal
+from hasim.simulator.linux.program_notes import CrmSubcommand, Refusal, SentSignal, SimulatedCib
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.tools.subcommands import ResolvedCommand, resolve_command
 
@@ -53,8 +53,10 @@ class ProgramRun:
         The primitives that it took down without the cluster's knowledge, each with its node.
     cib_file : str
         The value of ``CIB_file`` in its environment.
-    script : str
-        For crm, the commands that it read from a file or its standard input.
+    subcommands : tuple of CrmSubcommand
+        The commands that crm ran, in order. A line that only enters a level is not one.
+    simulations : tuple of SimulatedCib
+        The dry runs that it made.
     redirection : tuple of str
         The operator and the file, such as ``(">>", "/etc/hosts")``, if its standard output went to a file.
     is_piped : bool
@@ -81,7 +83,8 @@ class ProgramRun:
     signals: tuple[SentSignal, ...] = ()
     victims: tuple[tuple[str, str], ...] = ()
     cib_file: str = ""
-    script: str = ""
+    subcommands: tuple[CrmSubcommand, ...] = ()
+    simulations: tuple[SimulatedCib, ...] = ()
     redirection: tuple[str, ...] = ()
     is_piped: bool = False
     is_substituted: bool = False

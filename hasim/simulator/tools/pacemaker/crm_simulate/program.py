@@ -103,6 +103,7 @@ class _Simulation:
         if not self.options.schedules:
             self._save_cib(self.cib)
             return 0
+        self.context.notes.note_simulation(self.cib)
         return self._schedule(cluster)
 
     # Time
