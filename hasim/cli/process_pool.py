@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from concurrent.futures import Executor, ProcessPoolExecutor
 from contextlib import ExitStack, contextmanager
-from multiprocessing import active_children, parent_process
+from multiprocessing import parent_process
 from threading import Thread
 from typing import Final
 
@@ -17,13 +17,6 @@ from hasim.cli.console import CommandError, ExitStatus
 
 DASK_TIMEOUT_SECONDS: Final = 30
 """Seconds to wait for the Dask scheduler, and then for its first worker."""
-
-
-def count_cpus() -> int:
-    """Return the number of CPUs that this process may use."""
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-
-
 GC_THRESHOLDS: Final = (20_000, 10, 10)
 """Thresholds for `gc.set_threshold`. With the defaults, garbage collection takes an eighth of the search time."""
 
@@ -36,8 +29,9 @@ def open_executor(workers: int | None = None, dask_scheduler: str = "") -> Itera
     """
     previous = gc.get_threshold()
     gc.set_threshold(*GC_THRESHOLDS)
+    workers = workers or os.process_cpu_count() or 1
     try:
-        with _connect_to_dask(dask_scheduler) if dask_scheduler else _open_pool(workers or count_cpus()) as executor:
+        with _connect_to_dask(dask_scheduler) if dask_scheduler else _open_pool(workers) as executor:
             yield executor
     finally:
         gc.set_threshold(*previous)
@@ -75,14 +69,10 @@ def _open_pool(workers: int) -> Iterator[Executor | None]:
     except ImportError, NotImplementedError, OSError:  # a system without semaphores
         yield None
         return
-    existing = active_children()
     try:
         yield executor
     finally:
-        executor.shutdown(wait=False, cancel_futures=True)
-        for process in active_children():
-            if process not in existing:  # The worker's pending results are no longer needed.
-                process.terminate()
+        executor.terminate_workers()  # Their pending results are no longer needed.
 
 
 def _initialize_worker() -> None:
