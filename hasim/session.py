@@ -43,6 +43,7 @@ from hasim.replay.editing.config_summary import (
     summarize_constraints,
     summarize_resources,
 )
+from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import decode_link, encode_link
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.admin_node import choose_viewpoint
@@ -2119,14 +2120,23 @@ class Session(Replay):
         SessionError
             If its content is invalid.
 
+        Warns
+        -----
+        UserWarning
+            If the last line is truncated, as after an interrupted autosave. That line is skipped.
+
         See Also
         --------
         save : Write a session file, with an example.
         """
         from hasim.views.progress import show_replay_progress
 
+        text = read_text(str(path), cut=True)
+        complete = drop_partial_line(text)
         with show_replay_progress("en") as progress:
-            session = cls.loads(read_text(str(path), cut=True), progress)
+            session = cls.loads(complete or text, progress)
+        if complete != text:
+            warnings.warn(f"{path}: the last line is truncated and was skipped", stacklevel=2)
         session._restrict_mode(read_allowed_mode([str(path)]))
         return session
 

@@ -31,9 +31,10 @@ def replay_session_file(text: str, lang: str, progress: ProgressCallback | None 
     """Replay as much of a file as possible, and list what went wrong. Raise ValueError or CibError if nothing works."""
     if len(text) > MAX_FILE_BYTES:
         raise SessionError(translate("save.too_large", lang, most=MAX_FILE_BYTES // 2**20))
-    problems = []
+    complete = drop_partial_line(text) or text
+    problems = [translate("save.opened.truncated", lang)] if complete != text else []
     try:
-        session = Session.loads(drop_partial_line(text.strip() + "\n"), progress)
+        session = Session.loads(complete.strip(), progress)
     except ReplayError as error:
         session = error.partial_session
         if not session.history:

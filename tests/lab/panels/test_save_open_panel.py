@@ -14,6 +14,7 @@ from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board, import_cluster, kernel, open_playground
 from hasim.lab.notebook import PAGE
+from hasim.lab.panels.save_open import replay_session_file
 from hasim.replay.files.share_link import decode_link
 from hasim.session import Session
 from tests.lab.board_inspection import get_items
@@ -220,3 +221,11 @@ def test_import_cluster_has_no_board_without_live_configuration(tmp_path: Path) 
     assert import_cluster(STATIC_CIB, lang="en").board is None
     with pytest.raises(OSError, match="missing"):
         import_cluster(tmp_path / "missing.xml", lang="en")
+
+
+def test_file_with_a_torn_last_line_opens_with_a_note() -> None:
+    session = Session("bare")
+    session.wait(5)
+    session.wait(10)
+    opened, problems = replay_session_file(session.dumps()[:-10], "en")
+    assert (opened.time, problems) == (5, ["(the file's last line is truncated and was skipped)"])

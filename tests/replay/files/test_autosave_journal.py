@@ -213,3 +213,14 @@ def test_file_matches_session_after_any_navigation(walk: list[str], moment: int)
         )
     else:
         assert session.dumps() == Session("bare").dumps()
+
+
+@pytest.mark.parametrize("missing", [2, 10, 30])
+def test_load_skips_a_torn_last_line_and_says_so(tmp_path: Path, missing: int) -> None:
+    session = Session("bare")
+    session.wait(5)
+    session.run("node1", "echo あいう")
+    path = tmp_path / "torn.jsonl"
+    path.write_bytes(session.dumps().encode()[:-missing])
+    with pytest.warns(UserWarning, match="torn.jsonl: the last line is truncated"):
+        assert [step.input.to_json()["wait"] for step in Session.load(path).history] == [5]
