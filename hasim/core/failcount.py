@@ -133,17 +133,20 @@ def get_fail_count(
     The failures never expire if an operation with on-fail=block has failed. Only `entry` is checked for such a failure
     if it is given. Otherwise, the whole history is checked.
     """
-    if not any(name.startswith(FAILURE_PREFIXES) for name in node.attributes):
+    names = [name for name in node.attributes if name.startswith(FAILURE_PREFIXES)]
+    if not names:
         return _NO_FAILURES
     with_operation = resource.cluster.policy.failures_name_operation
     pattern = _compile_name_pattern(get_failure_name(resource), resource.unique, with_operation)
     counts, last_failure_time = [], 0
-    for name, value in node.attributes.items():
+    for name in names:
         if is_fail_count(name):
             if pattern.fullmatch(name, len(FAIL_COUNT_PREFIX)):
-                counts.append(parse_score(value))
-        elif name.startswith(LAST_FAILURE_PREFIX) and pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
-            last_failure_time = max(last_failure_time, parse_integer(value) or 0)
+                counts.append(parse_score(node.attributes[name]))
+        elif pattern.fullmatch(name, len(LAST_FAILURE_PREFIX)):
+            last_failure_time = max(last_failure_time, parse_integer(node.attributes[name]) or 0)
+    if not counts and not last_failure_time:
+        return _NO_FAILURES
     count = sum_fail_counts(counts)
     if count > 0 and resource.failure_timeout > 0 and _has_blocking_failure(resource, node, entry):
         return FailCount(count, last_failure_time, is_blocking=True)

@@ -49,6 +49,7 @@ from hasim.simulator.stack.status.cluster_status import ClusterStatus
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
+from hasim.util.garbage_collection import collect_rarely
 
 if TYPE_CHECKING:
     from hasim.replay.history.episodes import Episode
@@ -497,7 +498,7 @@ class Replay:
         # The timeline begins after the inputs that build a cluster.
         run = self._sampler.run_step if self._sampler and not session_input.is_initial else run_step
         refusal = partial(translate, "session.too_large", self.lang)
-        with measure_work(refusal, self._size.cluster_size) as meter:
+        with collect_rarely(), measure_work(refusal, self._size.cluster_size) as meter:
             step = run(self.world, session_input)
         fingerprint = cluster_status.compute_fingerprint(step.world)
         checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")

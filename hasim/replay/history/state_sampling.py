@@ -120,6 +120,29 @@ class _Inspection(NamedTuple):
     running: frozenset[str]
 
 
+class _ServiceSources(NamedTuple):
+    """Everything besides the configuration that decides whether a service is up."""
+
+    activity: Mapping[str, ServingPrimitives]
+    roles: Mapping[tuple[str, str], str]
+    unplugged: frozenset[str]
+    response: ClientResponse | None
+
+    def find_changed_parts(self, earlier: _ServiceSources | None) -> set[str] | None:
+        """Return the parts that have started or stopped since `earlier`, or None if any service may be affected."""
+        if earlier is None or (earlier.unplugged, earlier.response) != (self.unplugged, self.response):
+            return None
+        if earlier.activity.keys() != self.activity.keys():
+            return None
+        changed = {name for name, _ in earlier.roles.keys() ^ self.roles.keys()}
+        for node, state in self.activity.items():
+            before = earlier.activity[node]
+            if before._replace(serving=state.serving) != state:
+                return None
+            changed |= before.serving ^ state.serving
+        return changed
+
+
 class StateSampler:
     """Take samples of successive states, inspecting only the machines that have changed.
 
@@ -144,7 +167,11 @@ class StateSampler:
         self._fencing_states: dict[str, str] = {}
         self._response_sources: list[object] = []
         self._response: ClientResponse | None = None
-        self._service_sources: object = None
+        self._activity_sources: object = None
+        self._activity: dict[str, ServingPrimitives] = {}
+        self._roles: dict[tuple[str, str], str] = {}
+        self._workers: dict[tuple[str, str], bool] = {}
+        self._service_sources: _ServiceSources | None = None
         self._down: dict[str, str] = {}
         self._providers: dict[str, tuple[str, ...]] = {}
 
@@ -162,20 +189,39 @@ class StateSampler:
             self._update_cluster_state(sim)
         inspections = {node: self._inspect(machine) for node, machine in sim.machines.items()}
         self._update_response(sim, inspections)
+        self._update_activity(sim, inspections)
+        self._update_services(sim.network.unplugged)
+        return StateSample(
+            time=world.time / 1000,
+            catalog=self._catalog,
+            roles=self._roles,
+            fail_counts=self._fail_counts,
+            down=self._down,
+            node_states=self._node_states,
+            fencing_states=self._fencing_states,
+            providers=self._providers,
+            response=self._response,
+            workers=self._workers,
+        )
 
+    def _update_activity(self, sim: Simulation, inspections: Mapping[str, _Inspection]) -> None:
+        """Combine what runs on the machines with what only the daemons know, unless neither has changed."""
         catalog = self._catalog
+        # A fence device has no process on the machine, so only the node's daemons know whether it runs.
+        in_daemons = {node: list_internal_resources(stack) for node, stack in sim.stacks.items()}
+        on_machines = [(node, inspection.activity, inspection.running) for node, inspection in inspections.items()]
+        sources = catalog, on_machines, in_daemons
+        if sources == self._activity_sources and not sim.storage.lost:
+            return
+        self._activity_sources = None if sim.storage.lost else sources
+
         in_executor = frozenset(part.id for part in catalog.parts if part.agent.in_executor)
         web_servers = {part.id for part in catalog.parts if part.is_web_server}.intersection(catalog.primitives)
         activity: dict[str, ServingPrimitives] = {}
         roles: dict[tuple[str, str], str] = {}
         workers: dict[tuple[str, str], bool] = {}
-        for node, inspection in inspections.items():
-            state = inspection.activity
-            running = inspection.running
-            # A fence device has no process on the machine, so only the node's daemons know whether it runs.
-            internal: frozenset[str] = frozenset()
-            if node in world.stacks:
-                internal = in_executor & list_internal_resources(world.stacks[node])
+        for node, state, running in on_machines:
+            internal = in_executor.intersection(in_daemons.get(node, ()))
             serving = (state.serving | internal) - _find_diskless(sim, node, catalog)
             activity[node] = state._replace(serving=serving)
             # A web server that serves without its main process has only its workers left.
@@ -183,19 +229,7 @@ class StateSampler:
                 workers[name, node] = True
             for name in sorted(running | internal):
                 roles[name, node] = _get_role(name, state, catalog)
-        self._update_services(activity, roles, world.network.unplugged)
-        return StateSample(
-            time=world.time / 1000,
-            catalog=catalog,
-            roles=roles,
-            fail_counts=self._fail_counts,
-            down=self._down,
-            node_states=self._node_states,
-            fencing_states=self._fencing_states,
-            providers=self._providers,
-            response=self._response,
-            workers=workers,
-        )
+        self._activity, self._roles, self._workers = activity, roles, workers
 
     def _update_cluster_state(self, sim: Simulation) -> None:
         """Read the configuration, the fail counts, and the node states, unless their sources are unchanged."""
@@ -225,23 +259,31 @@ class StateSampler:
             self._response = probe_website(sim)
             self._response_sources = sources
 
-    def _update_services(
-        self, activity: Mapping[str, ServingPrimitives], roles: Mapping[tuple[str, str], str], unplugged: frozenset[str]
-    ) -> None:
-        """Find the providers of each resource, or the reason why it is down, unless nothing has changed.
+    def _update_services(self, unplugged: frozenset[str]) -> None:
+        """Find the providers of each resource, or the reason why it is down, if one of its parts has changed.
 
         A resource that is active on too many nodes is down, even if it answers. Otherwise, the website is judged by the
         response that a client gets, and every other resource by what runs on the nodes.
         """
         catalog = self._catalog
-        response = self._response
-        if self._service_sources == (activity, roles, unplugged, response):
+        sources = _ServiceSources(self._activity, self._roles, unplugged, self._response)
+        if sources == self._service_sources:
             return
-        self._service_sources = activity, roles, unplugged, response
+        activity, roles, _, response = sources
+        changed = sources.find_changed_parts(self._service_sources)
+        self._service_sources = sources
+        old_down, old_providers = self._down, self._providers
         self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
         # Each partition may run its own fence device.
         node_counts = Counter(name for name, _ in roles if name not in catalog.fence_devices)
         for name, service in catalog.resources.items():
+            # A clone can also depend on the website's address, which is not one of its members.
+            if changed is not None and not service.clone and changed.isdisjoint(catalog.members[name]):
+                if name in old_down:
+                    self._down[name] = old_down[name]
+                else:
+                    self._providers[name] = old_providers[name]
+                continue
             served = assess_service(service, activity, unplugged)
             if _is_multiple_active(service, served, node_counts):
                 self._down[name] = MULTIPLE_ACTIVE
@@ -298,9 +340,9 @@ class StateSampler:
         cib = get_current_cib(world)
         configuration = cib.configuration if cib is not None else None
         has_rules = self._has_date_rules or (configuration is not None and has_parameter_rules(configuration))
-        if configuration is self._configuration and not has_rules:
+        previous, self._configuration = self._configuration, configuration
+        if not has_rules and _has_same_resources(previous, configuration):
             return
-        self._configuration = configuration
         if cib is None:
             self._has_date_rules = False
             catalog = SampledConfiguration()
@@ -330,6 +372,21 @@ class StateSampler:
             inspection = _Inspection(machine, machine, activity, running)
         self._inspections[machine.name] = inspection
         return inspection
+
+
+def _has_same_resources(first: Element | None, second: Element | None) -> bool:
+    """Return whether two configurations differ at most in the attributes of their nodes, as after a standby."""
+    if first is second or first is None or second is None:
+        return first is second
+    if has_parameter_rules(first) or len(first.children) != len(second.children):
+        return False
+    for old, new in zip(first.children, second.children, strict=True):
+        if old.tag == new.tag == "nodes":
+            if [node.attributes for node in old.children] != [node.attributes for node in new.children]:
+                return False
+        elif old != new:
+            return False
+    return True
 
 
 def _get_role(primitive: str, activity: ServingPrimitives, catalog: SampledConfiguration) -> str:

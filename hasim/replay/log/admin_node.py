@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.errors import UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import translate
 from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import index_resources
@@ -35,3 +38,19 @@ def read_resources(world: World) -> dict[str, Resource]:
     if cib is None:
         return {}
     return index_resources(unpack_cached(cib, int(world.now), world.timezone))
+
+
+def find_plain_resource(world: World, name: str) -> Resource | None:
+    """Return a configured primitive or group without its status, which is slow to read, or None for anything else.
+
+    The instances of a clone or a bundle depend on the status.
+    """
+    cib = get_current_cib(world)
+    return _index_plain_resources(cib.configuration).get(name) if cib is not None else None
+
+
+@cache_by_identity(4)
+def _index_plain_resources(configuration: Element) -> dict[str, Resource]:
+    cluster = unpack_cluster(Cib.empty().with_section(configuration), now=0)
+    resources = index_resources(cluster)
+    return {name: each for name, each in resources.items() if each.top.element.tag in ("primitive", "group")}

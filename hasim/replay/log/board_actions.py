@@ -10,7 +10,7 @@ from hasim.core.errors import SessionError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.core.roles import Role
 from hasim.i18n import translate
-from hasim.replay.log.admin_node import read_resources, require_admin_node
+from hasim.replay.log.admin_node import find_plain_resource, read_resources, require_admin_node
 from hasim.replay.log.inputs import CALL_KEY
 from hasim.replay.log.verbs import get_action, get_actions
 from hasim.simulator.stack import World
@@ -46,7 +46,7 @@ def list_kill_targets(world: World, resource: str, node: str | None, lang: str) 
     """Return the running primitives of a resource, optionally on one node. Raises VerbError if there are none."""
     if resource in world.nodes and resource not in read_resources(world):  # A remote connection has its node's name.
         raise VerbError(translate("session.kill_node", lang, node=resource))
-    selected = get_resource(world, resource, lang)
+    selected = find_plain_resource(world, resource) or get_resource(world, resource, lang)
     targets = list(find_kill_targets(world, selected))
     if node is not None:
         check_name("node", node, world.machines, lang)

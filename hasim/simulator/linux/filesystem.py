@@ -196,6 +196,15 @@ class FileSystem:
 
     def find(self, path: str, *, follow: bool = True) -> FileEntry | None:
         """Return the entry at ``path``, or None if there is none."""
+        # Agents look for missing files all the time, so avoid a walk and an exception if the directory is known.
+        entry = self.entries.get(path)
+        if entry is None:
+            folder, _, name = path.rpartition("/")
+            above = self.entries.get(folder)
+            if above is not None and above.kind is FileType.DIRECTORY and name not in ("", ".", "..") and folder != "/":
+                return None
+        elif entry.kind is not FileType.LINK:
+            return entry
         try:
             return self.get_entry(path, follow=follow)
         except OSError:

@@ -24,6 +24,11 @@ def has_stonith_primitive(cib: Cib) -> bool:
 
 def list_primitives_in(resources: Element) -> list[Element]:
     """Return the primitives in a ``resources`` section, with their templates expanded."""
+    return list(_expand_primitives(resources))
+
+
+@cache_by_identity(16)
+def _expand_primitives(resources: Element) -> list[Element]:
     templates = {template.id: template for template in resources.all("template")}
     result = []
     for element in resources.walk():

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import product
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -17,6 +19,21 @@ def test_appended_content_equals_joined_text(pieces: list[str]) -> None:
         content = content.append(piece)
     assert "".join(pieces) == str(content)
     assert content == FileContent(("".join(pieces),))
+
+
+@pytest.mark.parametrize("follow", [True, False])
+def test_find_agrees_with_get_entry(follow: bool) -> None:
+    files = FileSystem().mkdir("/d").write("/d/f", "x").write("/f", "y")
+    for link, target in {"/l": "d", "/d/l": "../f", "/d/gone": "none"}.items():
+        files = files.put(link, FileEntry(FileType.LINK, target=target))
+    names = ("", ".", "..", "d", "f", "l", "gone", "none")
+    for parts in product(names, repeat=4):
+        for path in ("/".join(parts), "/".join(parts[:3]), "/".join(parts[:2])):
+            try:
+                expected = files.get_entry(path, follow=follow)
+            except OSError:
+                expected = None
+            assert files.find(path, follow=follow) is expected, path
 
 
 def test_repeated_appends_keep_piece_count_logarithmic() -> None:

@@ -139,7 +139,8 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
     for element in histories:
         _read_history(cluster, builder, node, element)
     for element in histories:
-        _link_orphan_to_launcher(cluster, element)
+        if "container" in element.attributes:
+            _link_orphan_to_launcher(cluster, element)
 
 
 def _link_orphan_to_launcher(cluster: WorkingSet, element: Element) -> None:
@@ -161,12 +162,13 @@ def find_state_node(cluster: WorkingSet, state: Element) -> Node | None:
 def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
     """Match an ``lrm_resource`` element to a resource, or to a new orphan, and evaluate its operations."""
     operations, by_age = _read_entries(element)
+    name = element.id
     locked = cluster.options.shutdown_lock and read_lock_time(element) > 0
-    if not element.id or not (operations or locked):
+    if not name or not (operations or locked):
         return
     history = ResourceHistory(node, element, list(operations), list(by_age))
     cluster.histories.append(history)
-    resource = _find_history_owner(cluster, builder, node, element.id)
+    resource = _find_history_owner(cluster, builder, node, name)
     if resource is None:
         if not operations:
             return
@@ -174,14 +176,14 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
         if resource is None:
             return
     history.resource = resource
-    _record_history_name(cluster, resource, element.id)
+    _record_history_name(cluster, resource, name)
     if cluster.options.shutdown_lock:
         read_lock(cluster, resource, node, element)
     if operations:
         _evaluate_history(cluster, resource, history)
 
 
-@cache_by_identity(2000)
+@cache_by_identity(8000)
 def _read_entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
     """Return a history's operations in document order and in chronological order. Results are cached."""
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
@@ -201,7 +203,7 @@ def read_entry(element: Element) -> HistoryEntry:
 def _find_history_owner(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """Return the configured resource that a history called `name` on `node` belongs to."""
     resource = cluster.resource(name)
-    base_id = _INSTANCE_SUFFIX.sub("", name)
+    base_id = _INSTANCE_SUFFIX.sub("", name) if ":" in name else name
     if resource is None:
         # The history of an anonymous clone has no instance number, or one that may no longer exist.
         first_instance = cluster.by_id.get(f"{base_id}:0")

@@ -6,10 +6,12 @@ import json
 import zlib
 from collections import deque
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import lru_cache
 
 from hasim.core.cib import INFINITY, Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.score import format_score
@@ -163,7 +165,7 @@ def _build_status(key: _StatusKey) -> ClusterStatus:
     for leaf in cluster.leaves():
         if leaf.configured_id in resources:
             resources[leaf.configured_id] |= _read_roles(leaf)
-    attributes, failcounts = _read_transient_attributes(cib)
+    attributes, failcounts = deepcopy(_read_transient_attributes(cib))  # The caller may change them.
     nodes = {node.name: read_node_state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
@@ -191,6 +193,7 @@ def read_node_state(node: Node) -> str:
     return "maintenance" if node.maintenance else "online"
 
 
+@cache_by_identity(16)
 def _read_transient_attributes(cib: Cib) -> tuple[Table, dict[str, dict[str, int]]]:
     """Return the ordinary transient attributes by node and name, and the fail counts by primitive and node."""
     attributes: Table = {}

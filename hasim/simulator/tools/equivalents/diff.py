@@ -85,7 +85,15 @@ def _is_same_section(before: Cib, after: Cib, name: str) -> bool:
     first, other = _extract_section(before, name), _extract_section(after, name)
     if name != "rsc_defaults":
         first = first.with_section(after.rsc_defaults)
+    if first.configuration == other.configuration:
+        return True
+    if _list_resource_ids(first) != _list_resource_ids(other):  # Normalizing a large section is slow.
+        return False
     return normalize_config(first) == normalize_config(other)
+
+
+def _list_resource_ids(cib: Cib) -> list[str]:
+    return [resource.id for resource in cib.resources.all("primitive", "group", "clone")]
 
 
 def _reaches_target(before: Cib, after: Cib, changes: Sequence[Change], name: str) -> bool:

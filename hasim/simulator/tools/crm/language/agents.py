@@ -125,19 +125,12 @@ def is_imported_stub(name: str) -> bool:
     return current is not None and name in current[0].stub_agents
 
 
-def _list_simulated_agents() -> dict[str, ResourceAgent]:
-    """Return the simulated OCF agents that are not in the table, such as those defined by a lesson."""
+def _is_simulated_only(name: str, agent: ResourceAgent) -> bool:
+    """Return whether an agent is a simulated OCF agent that is not in the table, such as one defined by a lesson."""
+    if not name.startswith("ocf:") or name in split_toml("agents"):
+        return False
     machine = _get_machine()
-    agents = {
-        name: agent
-        for name, agent in list_agents().items()
-        if name.startswith("ocf:") and name not in split_toml("agents")
-    }
-    return {
-        name: agent
-        for name, agent in agents.items()
-        if agent.has_metadata or (machine is not None and machine.find_file(get_agent_path(*name.split(":")) or ""))
-    }
+    return agent.has_metadata or bool(machine and machine.find_file(get_agent_path(*name.split(":")) or ""))
 
 
 def _list_services(machine: Machine) -> list[str]:
@@ -165,7 +158,8 @@ def list_agent_names() -> list[str]:
     machine = _get_machine()
     local = (*list_agent_scripts(machine.files), *_list_services(machine)) if machine is not None else ()
     packaged = (name for name in split_toml("agents") if not _is_missing_fence_agent(name))
-    return sorted({*packaged, *_list_simulated_agents(), *local})
+    simulated = (name for name, agent in list_agents().items() if _is_simulated_only(name, agent))
+    return sorted({*packaged, *simulated, *local})
 
 
 def _is_missing_fence_agent(name: str) -> bool:
@@ -234,8 +228,10 @@ def get_packaged_agent(name: str) -> AgentMetadata | None:
     """Return the built-in metadata for an agent, ignoring scripts on the node."""
     if name.startswith("lsb:") and name in list_agent_names():
         return _make_service_metadata(name, timeout="15", interval="15", others=("restart", "force-reload"))
-    simulated = _list_simulated_agents().get(name)
-    return _make_table_metadata(name) if simulated is None else _make_simulated_metadata(name, simulated)
+    agent = list_agents().get(name)
+    if agent is not None and _is_simulated_only(name, agent):
+        return _make_simulated_metadata(name, agent)
+    return _make_table_metadata(name)
 
 
 def _make_script_metadata(name: str, text: str) -> AgentMetadata | None:

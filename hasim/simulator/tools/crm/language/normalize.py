@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from hasim.core.cib import Element, write_xml
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.xml import round_trip_value
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
@@ -22,6 +23,16 @@ _DEFAULTS = {
 
 def normalize_element(element: Element) -> Element:
     """Remove attributes that have their default value, and move a container's members after its other children."""
+    return _normalize_primitive(element) if element.tag == "primitive" else _normalize(element)
+
+
+@cache_by_identity(2000)
+def _normalize_primitive(primitive: Element) -> Element:
+    """Normalize a primitive once, because most of a large configuration is primitives that a command leaves alone."""
+    return _normalize(primitive)
+
+
+def _normalize(element: Element) -> Element:
     children = [normalize_element(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)

@@ -5,12 +5,15 @@ An object is shown as XML if its statement would not parse back to the same elem
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import cache
 
 from hasim.core.cib import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.simulator.tools.crm.language.agents import find_providers
 from hasim.simulator.tools.crm.language.constraint_references import resolve_members, resolve_set_ids
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
-from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext
+from hasim.simulator.tools.crm.language.formatter.clauses import FormatContext, format_agent
 from hasim.simulator.tools.crm.language.formatter.statements import format_statement
 from hasim.simulator.tools.crm.language.ids import assign_ids
 from hasim.simulator.tools.crm.language.normalize import (
@@ -20,7 +23,7 @@ from hasim.simulator.tools.crm.language.normalize import (
     normalize_element,
 )
 from hasim.simulator.tools.crm.language.object_index import CibObject, ObjectIndex
-from hasim.simulator.tools.crm.language.object_kinds import COMMENT_TAG, DEFAULTS_TAGS
+from hasim.simulator.tools.crm.language.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
 from hasim.simulator.tools.crm.language.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.simulator.tools.crm.language.parser.statement import parse_line
 from hasim.simulator.tools.crm.language.parser.tokenizer import QuoteError, split_logical_lines
@@ -52,10 +55,11 @@ class ConfigFormatter:
         )
         self.fault = ""
         """The error message for an unclosed quote, or an empty string. If it is set, crm prints no statements."""
+        self._providers: dict[str, list[str]] = {}
         self.in_words: dict[int, bool] = {}
         try:
             for item in self.inventory.items:
-                self.in_words[id(item)] = self._can_round_trip(item)
+                self.in_words[id(item)] = self._is_expressible(item)
         except QuoteError as error:
             self.fault = str(error)
 
@@ -81,34 +85,73 @@ class ConfigFormatter:
         item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
-    def _can_round_trip(self, item: CibObject) -> bool:
-        element = mark_comments(item.element)
-        text = format_statement(item.kind, item.id, element, self._make_context(), broken=False)
-        if not text:
+    def _is_expressible(self, item: CibObject) -> bool:
+        """Return whether a statement can express an object, reusing the answer for an unchanged primitive."""
+        if item.element.tag == "primitive" and not self.parse_context.referenced and self._finds_provider(item.element):
+            if _make_primitive_check(self.schema)(item.element):
+                return True
+        return _can_round_trip(item, self.parse_context)
+
+    def _finds_provider(self, primitive: Element) -> bool:
+        """Return whether the statement of a primitive names its provider, or the node has the one that it implies."""
+        type_ = primitive.get("type") or ""
+        if format_agent(primitive) != type_:
+            return True
+        if type_ not in self._providers:
+            self._providers[type_] = find_providers(type_)
+        return "heartbeat" in self._providers[type_]
+
+
+@cache
+def _make_primitive_check(schema: CibSchema) -> Callable[[Element], bool]:
+    """Return a cached test of whether a primitive parses back silently, whatever else the configuration has."""
+
+    @cache_by_identity(2000)
+    def check(primitive: Element) -> bool:
+        if any(element.tag == "rule" or element.get("id-ref") is not None for element in primitive.walk()):
             return False
-        in_ascii = text.encode("ascii", errors="xmlcharrefreplace").decode()  # crm does the same before parsing.
-        read = self._reparse(in_ascii, item)
-        return read is not None and is_equivalent(element, read)
-
-    def _reparse(self, text: str, item: CibObject) -> Element | None:
-        lines = split_logical_lines(text)
-        comments = tuple(Element(COMMENT_TAG, {}, (), line) for line in lines if line.startswith("#"))
+        context = ParseContext(schema=schema)
         try:
-            read = parse_line(lines[-1], self.parse_context)
-        except StatementSyntaxError as fault:
-            self.messages.error(str(fault))
-            return None
-        if read.tag in DEFAULTS_TAGS:
-            read = read.children[0]
-        if not read.id and item.kind.default_id:
-            read = read.with_attributes({"id": item.kind.default_id})
-        named = resolve_set_ids(assign_ids(read, self._find_id_source(item), set()), self.parse_context)
-        read, _ = resolve_members(named, self._get_element)
-        return read.with_children((*comments, *read.children))
+            is_same = _can_round_trip(CibObject(BY_TAG["primitive"], primitive), context)
+        except QuoteError:
+            return False
+        return is_same and not context.messages and not context.referenced
 
-    def _find_id_source(self, item: CibObject) -> Element:
-        """Return the element to search for IDs: the object itself, or its parent for properties and defaults."""
-        return item.path[-1] if item.kind.default_id else item.element
+    return check
+
+
+def _can_round_trip(item: CibObject, context: ParseContext) -> bool:
+    """Return whether the statement of an object parses back to the same element. Raises QuoteError."""
+    element = mark_comments(item.element)
+    format_context = FormatContext(context.referenced, len(context.node_names))
+    text = format_statement(item.kind, item.id, element, format_context, broken=False)
+    if not text:
+        return False
+    in_ascii = text.encode("ascii", errors="xmlcharrefreplace").decode()  # crm does the same before parsing.
+    read = _reparse(in_ascii, item, context)
+    return read is not None and is_equivalent(element, read)
+
+
+def _reparse(text: str, item: CibObject, context: ParseContext) -> Element | None:
+    lines = split_logical_lines(text)
+    comments = tuple(Element(COMMENT_TAG, {}, (), line) for line in lines if line.startswith("#"))
+    try:
+        read = parse_line(lines[-1], context)
+    except StatementSyntaxError as fault:
+        context.messages.error(str(fault))
+        return None
+    if read.tag in DEFAULTS_TAGS:
+        read = read.children[0]
+    if not read.id and item.kind.default_id:
+        read = read.with_attributes({"id": item.kind.default_id})
+    named = resolve_set_ids(assign_ids(read, _find_id_source(item), set()), context)
+    read, _ = resolve_members(named, context.find)
+    return read.with_children((*comments, *read.children))
+
+
+def _find_id_source(item: CibObject) -> Element:
+    """Return the element to search for IDs: the object itself, or its parent for properties and defaults."""
+    return item.path[-1] if item.kind.default_id else item.element
 
 
 def format_configuration(configuration: Element, schema: CibSchema, hidden: tuple[str, ...] = ()) -> str:
