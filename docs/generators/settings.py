@@ -55,7 +55,7 @@ def render_settings() -> Iterator[str]:
 
 
 def _format_row(setting: SupportEntry) -> str:
-    newer = f"Also called `{NEWER_NAMES[setting.name]}`." if setting.name in NEWER_NAMES else ""
+    newer = f"Pacemaker 3.0 also calls it `{NEWER_NAMES[setting.name]}`." if setting.name in NEWER_NAMES else ""
     default = f"Default: `{setting.default}`." if setting.default else ""
     notes = " ".join(filter(None, (setting.note, newer, default)))
     recording = f"`{setting.recording}`" if setting.recording else ""

@@ -9,7 +9,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from hasim.core.cib.dialect import Dialect
 from hasim.core.cib.document import Cib
+from hasim.core.cib.element import Element
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
@@ -26,6 +28,10 @@ NEWER_NAMES: Final = {
     "stop-orphan-resources": "stop-removed-resources",
 }
 """The names that later releases of Pacemaker 3.0 prefer. If both names are set, the newer one wins."""
+OLDER_NAMES: Final = {newer: older for older, newer in NEWER_NAMES.items()}
+DC_BUILDS: Final = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
+"""How ``dc-version`` ends in each simulated release."""
+_OLDER_BUILDS: Final = tuple(build for dialect, build in DC_BUILDS.items() if not dialect.accepts_fencing_enabled)
 
 DEFAULTS: Final = {
     "batch-limit": "0",
@@ -66,10 +72,56 @@ DEFAULTS: Final = {
 
 
 def read_properties(cib: Cib, context: RuleContext | None = None) -> dict[str, str]:
-    """Return the properties that are set, by name. Without a `context`, date rules are evaluated at Unix time 0."""
+    """Return the properties that are set, by name. Without a `context`, date rules are evaluated at Unix time 0.
+
+    The names and values that the DC's release does not know are left out.
+    """
     if context is None:
         context = RuleContext(0, ElementIdIndex(cib.root))
-    return unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
+    if not has_older_dc(values):
+        return values
+    return {name: value for name, value in values.items() if spell_older(name, value) == (name, value)}
+
+
+def has_older_dc(values: Mapping[str, str]) -> bool:
+    """Return whether the properties are those of a cluster that runs a simulated release before Pacemaker 3.0.
+
+    Another old ``dc-version`` proves nothing, because a file can be converted for a later release and keep it.
+    """
+    return values.get("dc-version", "").endswith(_OLDER_BUILDS)
+
+
+def spell_older(name: str, value: str) -> tuple[str, str]:
+    """Return a property's name and value as the releases before Pacemaker 3.0 spell them.
+
+    >>> spell_older("fencing-enabled", "true"), spell_older("no-quorum-policy", "fence")
+    (('stonith-enabled', 'true'), ('no-quorum-policy', 'suicide'))
+    """
+    if name == "no-quorum-policy" and value.lower() == "fence":
+        return name, "suicide"
+    return OLDER_NAMES.get(name, name), value
+
+
+def respell_properties(cib: Cib) -> Cib:
+    """Return a CIB whose properties mean the same in every release. A newer name replaces the older one."""
+    replaced = {OLDER_NAMES.get(pair.get("name") or "") for pair in cib.crm_config.walk()} - {None}
+
+    def respell(element: Element) -> Element:
+        name, value = element.get("name") or "", element.get("value") or ""
+        older_name, older_value = spell_older(name, value)
+        if (older_name, older_value) == (name, value):
+            return element
+        return Element(
+            element.tag, {"id": element.id.replace(name, older_name), "name": older_name, "value": older_value}
+        )
+
+    blocks = []
+    for block in cib.crm_config.children:
+        kept = [each for each in block.children if each.get("name") not in replaced]
+        blocks.append(block.with_children([respell(each) for each in kept]))
+    config = cib.crm_config.with_children(blocks)
+    return cib if config == cib.crm_config else cib.with_section(config)
 
 
 def list_names(name: str) -> list[str]:

@@ -13,6 +13,7 @@ from hasim.replay.files.autosave_journal import REVISION_KEY, VERSION_KEY, has_s
 from hasim.replay.files.masking import mask_header
 from hasim.replay.log.inputs import FORMAT_VERSION
 from hasim.replay.log.steps import SETUP_KEY
+from hasim.replay.scenarios.editions import RULES_EDITION, RULES_KEY
 from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members
 from hasim.session import Session
 
@@ -81,8 +82,10 @@ class ExerciseSetup:
 
     @property
     def stamp(self) -> dict[str, str]:
-        """The header keys that record the version of hasim and the revision."""
-        return {VERSION_KEY: __version__, REVISION_KEY: self.revision} if self.revision else {}
+        """The header keys that record the version of hasim, the revision, and the edition of the shared rules."""
+        if not self.revision:
+            return {}
+        return {VERSION_KEY: __version__, REVISION_KEY: self.revision, RULES_KEY: RULES_EDITION}
 
     def create_session(self, lang: str = "en", name: str = "") -> Session:
         """Create a session in the initial state.

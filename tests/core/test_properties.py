@@ -2,11 +2,11 @@
 
 import pytest
 
-from hasim import Cluster
+from hasim import Cluster, Session
 from hasim.core.cib import Cib
 from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.configuration import append
-from hasim.core.properties import DEFAULTS, get_property
+from hasim.core.properties import DEFAULTS, get_property, read_properties
 from hasim.core.scheduler import schedule
 from hasim.core.settings import read_property, write_settings
 from hasim.simulator.stack import Simulation
@@ -50,3 +50,17 @@ def test_setting_agrees_with_the_scheduler(sets: dict[str, dict[str, str]], is_e
     changed = write_settings(cib, {"fencing": not is_enabled}, None)
     assert read_property(cib, "fencing") is schedule(cib, 0).cluster.options.fencing_enabled is is_enabled
     assert read_property(changed, "fencing") is schedule(changed, 0).cluster.options.fencing_enabled is not is_enabled
+
+
+@pytest.mark.parametrize(("dialect", "is_known"), [("1.1", False), ("2.1", False), ("3.0", True)])
+def test_newer_spelling_takes_effect_only_in_a_release_that_knows_it(dialect: str, is_known: bool) -> None:
+    session = Session("two-servers", dialect=dialect)
+    session.run("node1", "crm_attribute -n fencing-enabled -v false; crm_attribute -n no-quorum-policy -v fence")
+    values = read_properties(session.cib())
+    expected = ("false", "fence") if is_known else ("true", "stop")
+    assert (get_property(values, "stonith-enabled"), get_property(values, "no-quorum-policy")) == expected
+
+
+def test_imported_configuration_keeps_the_meaning_of_a_newer_name() -> None:
+    text = "node 1: a\nprimitive job Dummy\nproperty stonith-enabled=true fencing-enabled=false\n"
+    assert Session.from_config(text).running()["job"] == ["a"]

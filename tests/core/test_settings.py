@@ -108,7 +108,7 @@ def test_start_failure_is_fatal_decides_how_a_failed_start_counts() -> None:
 
 
 def test_fencing_is_turned_on_under_its_newer_name() -> None:
-    cluster = Cluster(["a", "b", "c"])
+    cluster = Session("two-servers", nodes=["a", "b", "c"], dialect="3.0")
     cluster.run("a", "crm_attribute --name fencing-enabled --update false")
     cluster.configure(fencing=True)
     cluster.partition(["c"])

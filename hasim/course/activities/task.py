@@ -21,6 +21,7 @@ from hasim.course.solutions import Solution, adapt_constraint_ids, is_wait, list
 from hasim.course.variants import TOOLS, Table, Text, omit_keys
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
+from hasim.replay.scenarios.editions import has_first_rules
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.world import World
 
@@ -485,7 +486,7 @@ class Task:
 
     def _find_harm(self, session: Session) -> Iterator[Harm]:
         """Return an iterator over the harm that a session has done in comparison with the solution."""
-        from hasim.course.harm.rules import find_harm  # Not needed for the first cluster view.
+        from hasim.course.harm.rules import FIRST_GRADED_RULES, find_harm  # Not needed for the first cluster view.
         from hasim.course.harm.survey import Survey, apply_inputs
 
         surveys = self._surveys
@@ -500,6 +501,7 @@ class Task:
         attempt = Survey(apply_inputs(session.world))  # Without inputs, this only lets the cluster settle.
         removable = self.variant.get("removes", ())
         healthy = surveys.get("healthy")
+        is_earlier_work = not self.is_step and has_first_rules(session.replay.header)
         return find_harm(
             surveys["start"],
             surveys["solved"],
@@ -508,6 +510,7 @@ class Task:
             removable=removable,
             is_step=self.is_step,
             is_exam=self.is_exam,
+            rules=FIRST_GRADED_RULES if is_earlier_work else (),
         )
 
     def _list_warnings(self, session: Session, lang: str, checkpoint: World | None) -> tuple[str, ...]:

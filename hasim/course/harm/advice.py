@@ -10,7 +10,8 @@ from typing import Final, NamedTuple
 
 from hasim.core.cib import Unsupported
 from hasim.course.exercise import Inputs
-from hasim.course.goals.queries import fork_at_start, has_event, iter_records
+from hasim.course.goals.queries import fork_at_start, has_event, iter_records, list_inputs
+from hasim.course.harm.conduct import find_failed, find_new_fail_counts, find_victims, iter_bypasses
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
@@ -21,6 +22,7 @@ from hasim.replay.log.inputs import RunAction
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.linux.packages.apache_packages import DEFAULT_PAGE
+from hasim.simulator.stack.sbd.watchdog_checks import has_no_margin
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.http_client import OK, probe_website
 from hasim.simulator.stack.status.records import (
@@ -87,13 +89,42 @@ class StepReview:
         warnings, notes = self._review(lang, tools)
         # Temporary harm, such as downtime, is mentioned only if there is nothing else to say.
         if not warnings and not notes:
-            detours = describe_detours(self._session, lambda: self._sample, lang)
+            detours = describe_detours(self._session, lambda: self._sample, lang) or self._describe_failures(lang)
             return detours if detours and self._sample_meets_goals else ()
         texts = []
         for warning in warnings:
             fallback = "" if warning.has_remedy else translate("warning.by_hand", lang)
             texts.append(join_sentences([warning.text, fallback], lang))
         return (*texts, *sorted(notes))
+
+    def _describe_failures(self, lang: str) -> tuple[str, ...]:
+        """Return at most one warning about a resource that the learner has needlessly taken down or left failed."""
+        session = self._session
+        victims = find_victims(session)
+        counted = find_new_fail_counts(session)
+        if not (victims or counted):
+            return ()
+        intended = find_victims(self._sample) | find_failed(self._sample)
+        for name in sorted(victims - intended):
+            if self._is_takedown_needless(name):
+                return (translate("harm.taken_down", lang, name=name),)
+        # A step that is about a failure can cause others in turn. A takedown has been dealt with above.
+        if intended or victims or self._solved.powered_off or self._solved.faults:
+            return ()
+        seconds = (session.world.time - session.replay.initial_world.time) / 1000
+        untouched = simulate(fork_at_start(session), {"wait": seconds})
+        caused = sorted(counted - find_failed(untouched))
+        return (translate("harm.left_failed", lang, name=caused[0]),) if caused else ()
+
+    def _is_takedown_needless(self, name: str) -> bool:
+        """Return whether the attempt meets the goals without the inputs that took a primitive down."""
+        if not (find_victims(self._sample) or find_failed(self._sample) or self._solved.powered_off):
+            return True
+        steps = self._session.history
+        kept = [step for step in steps if all(name != victim for run in step.programs for victim, _ in run.victims)]
+        with suppress(SessionError):
+            return self._meets_goals(simulate(fork_at_start(self._session), *list_inputs(kept), settle=False))
+        return False
 
     def list_remaining_warnings(self, later: World, lang: str, tools: str) -> list[HarmWarning]:
         """Return the warnings whose harm a later state of the cluster still has."""
@@ -190,7 +221,7 @@ class StepReview:
 
 
 def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
-    """Return at most one warning about temporary harm: a crash, disabled fencing, a second copy, or downtime.
+    """Return at most one warning about harm that fails no task, such as a crash, a second copy, or downtime.
 
     `solve` returns the session of the sample solution. Harm that also occurs there is not reported.
     """
@@ -209,6 +240,8 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
     sample_detours = dict(_find_detours(sample))
     if sample_duplicated:
         detours.pop("harm.duplicated", None)
+    if find_victims(sample):  # The task is to make a service fail, and its own controls are one way.
+        detours.pop("harm.stopped_by_hand", None)
     for key, name in detours.items():
         if key not in sample_detours:
             return (translate(key, lang, name=name),)
@@ -259,7 +292,7 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
 
 
 def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
-    """Yield a message key and a value for each harm that only the history shows, the most serious first."""
+    """Yield a message key and a value for each harm that the surveys do not show, the most serious first."""
     # A learner who builds a cluster from scratch may crash it as a test.
     if not _starts_with_pacemaker(session):
         return
@@ -271,6 +304,11 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
             fencing.append(cluster.options.fencing_enabled)
     if (True, False) in pairwise(fencing):  # It was turned off at some point.
         yield "harm.fencing_paused", ""
+    sim = Simulation(session.world)
+    for node in session.nodes:
+        if has_no_margin(sim, node):
+            yield "harm.watchdog_margin", node
+    yield from iter_bypasses(session)
     for record in iter_records(session.history):
         match record:
             # A KillRecord has a pid only for a web server, so this matches the other daemons.

@@ -9,6 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.moves import PREFERENCE_PREFIX
 from hasim.course.exercise import Inputs
+from hasim.course.goals.fence_loop import find_fence_loop
 from hasim.course.goals.queries import can_be_fenced
 from hasim.course.harm.comparison import SurveyComparison
 from hasim.course.harm.damage import compare_files, compare_firewalls
@@ -215,6 +216,23 @@ def find_broken_fencing(case: SurveyComparison) -> Iterator[Harm]:
             yield Harm(Aspect("wrong_target", node=node))
 
 
+def find_new_fence_loop(case: SurveyComparison) -> Iterator[Harm]:
+    """Cut and restore a link on a copy, because a node that fences without quorum does so only after its reboot."""
+    attempt = case.attempt
+    if case.injects_fault or attempt.quorum_setup == case.solved.quorum_setup:
+        return
+    loop = attempt.fence_loop
+    if loop is None or case.solved.fence_loop or case.start.fence_loop:
+        return
+    cause = None
+    if attempt.quorum_setup["no-quorum-policy"] == "ignore":
+        correction = {"at": loop.isolated, "run": "crm_attribute --name no-quorum-policy --update stop"}
+        if find_fence_loop(apply_inputs(attempt.world, (correction,))) is None:
+            cause = Aspect("quorum_ignored")
+    subject = Aspect("fence_loop", node=loop.returned, other=loop.victim)
+    yield Harm(subject, Aspect("link_cut", node=loop.isolated), cause, loop.inputs)
+
+
 def find_boot_harm(case: SurveyComparison) -> Iterator[Harm]:
     """Find the harm that edited files in /etc would do at the next boot. The slow reboot is skipped without any."""
     if not _differs_in_etc(case.attempt.world, case.solved.world):
@@ -241,7 +259,7 @@ def find_invalid_options(case: SurveyComparison) -> Iterator[Harm]:
             yield Harm(mistake)
 
 
-GRADED_RULES: Final[Sequence[Rule]] = (
+FIRST_GRADED_RULES: Final[Sequence[Rule]] = (
     find_leftovers,
     find_new_hazards,
     find_firewall_changes,
@@ -249,6 +267,8 @@ GRADED_RULES: Final[Sequence[Rule]] = (
     find_damaged_files,
     find_harm_after_reboot,
 )
+"""The rules for an attempt that began with hasim 0.2.0 or earlier. It keeps the points that it earned under them."""
+GRADED_RULES: Final[Sequence[Rule]] = (*FIRST_GRADED_RULES, find_new_fence_loop)
 STEP_RULES: Final[Sequence[Rule]] = (
     find_leftovers,
     find_new_hazards,
@@ -260,6 +280,7 @@ STEP_RULES: Final[Sequence[Rule]] = (
     find_damaged_files,
     find_invalid_options,
     find_broken_fencing,
+    find_new_fence_loop,
     find_boot_harm,
 )
 

@@ -30,6 +30,7 @@ from hasim.course.goals.constraints import (
     list_resources,
     unpack_with_constraints,
 )
+from hasim.course.goals.fence_loop import FenceLoop, find_fence_loop
 from hasim.course.goals.values import matches_value
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import MAX_MONITOR_TIMEOUT_SECONDS, list_monitors, read_fence_delays
@@ -46,7 +47,7 @@ from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.mount_table import list_mounts
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents.pgsql import DEFAULT_PGDATA
-from hasim.simulator.stack.corosync.conf import CorosyncConf
+from hasim.simulator.stack.corosync.conf import PATH, CorosyncConf
 from hasim.simulator.stack.sbd.state import parse_devices, read_sysconfig
 from hasim.simulator.stack.settle import is_busy
 from hasim.simulator.stack.status import http_client
@@ -290,6 +291,26 @@ class Survey:
                 banned = [node for node, score in self._score_nodes(cluster, name).items() if score < 0]
                 setup.append((leaf.type, parameters, _is_disabled(leaf), banned))
         return [*setup, get_property(cluster.options.values, "stonith-watchdog-timeout")]
+
+    @cached_property
+    def quorum_setup(self) -> dict[str, object]:
+        """What decides whether a node that returns alone may fence others. It is empty if fencing is disabled."""
+        if not self._cluster or not self._cluster.options.fencing_enabled:
+            return {}
+        options = self._cluster.options
+        saved = [machine.find_file(PATH) for machine in self._machines]
+        return {
+            "no-quorum-policy": options.no_quorum_policy,
+            "fencing": (options.fencing_action, options.startup_fencing),
+            "corosync": [str(file.content) for file in saved if file],
+            "boot": ["pacemaker.service" in list_boot_units(machine.files) for machine in self._machines],
+        }
+
+    @cached_property
+    def fence_loop(self) -> FenceLoop | None:
+        """The loop that a cut link causes. Only a whole cluster with fencing is tested."""
+        is_whole = len(list(self._read_membership())) == len(self.world.nodes) and not self.faults
+        return find_fence_loop(self.world) if self.quorum_setup and is_whole else None
 
     def _read_corosync(self) -> Iterator[Quality]:
         """Yield whether the nodes share their keys, and the settings and expected votes of the running Corosyncs."""

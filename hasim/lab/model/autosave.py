@@ -418,6 +418,6 @@ def _identify_cell(header: Mapping[str, Any]) -> tuple[str, str]:
 
 def hash_start(header: Mapping[str, Any]) -> str:
     """Return the key under which a Board that belongs to no cell is saved."""
-    ignored = ("lang", autosave_journal.VERSION_KEY, autosave_journal.REVISION_KEY)
+    ignored = ("lang", *autosave_journal.STAMP_KEYS)
     start = {name: value for name, value in header.items() if name not in ignored}
     return hash_text(json.dumps(start, sort_keys=True))

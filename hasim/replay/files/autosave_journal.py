@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Protocol
 
 from hasim.replay.log.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
+from hasim.replay.scenarios.editions import RULES_KEY
 
 FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
@@ -31,6 +32,7 @@ VERSION_KEY = "version"
 """The header key of the version of hasim with which an attempt began."""
 REVISION_KEY = "revision"
 """The header key of the revision of the exercise with which an attempt began."""
+STAMP_KEYS = (VERSION_KEY, REVISION_KEY, RULES_KEY)
 LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, WARNED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
@@ -178,7 +180,7 @@ def _get_list(data: Mapping[str, Any], name: str) -> tuple[Any, ...]:
 
 def has_same_start(first: Mapping[str, Any], second: Mapping[str, Any]) -> bool:
     """Return whether two headers describe the same initial world."""
-    ignored = ("lang", VERSION_KEY, REVISION_KEY, *LEARNER_KEYS, AUTOSAVE_KEY)
+    ignored = ("lang", *STAMP_KEYS, *LEARNER_KEYS, AUTOSAVE_KEY)
     first_start = {name: value for name, value in first.items() if name not in ignored}
     second_start = {name: value for name, value in second.items() if name not in ignored}
     return first_start == second_start

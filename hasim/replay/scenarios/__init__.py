@@ -6,6 +6,7 @@ from typing import Any
 
 from hasim.data import load_toml
 from hasim.replay.scenarios.bare_servers import build_bare
+from hasim.replay.scenarios.editions import has_first_rules
 from hasim.replay.scenarios.handlers import register_subsystems
 from hasim.replay.scenarios.header_validation import parse_header
 from hasim.replay.scenarios.imported import build_imported
@@ -23,5 +24,8 @@ def build_initial_world(header: Mapping[str, Any]) -> World:
     world = _BUILDERS[options.scenario](options)
     if header.get("revision") in load_toml("saved_attempts")["ignore_owners"]:
         machines = {name: replace(machine, checks_owners=False) for name, machine in world.machines.items()}
+        world = replace(world, machines=machines)
+    if has_first_rules(header) and not options.dialect.accepts_fencing_enabled:  # The attempt may rely on them.
+        machines = {name: replace(machine, respells_properties=True) for name, machine in world.machines.items()}
         world = replace(world, machines=machines)
     return start_client(world)

@@ -14,6 +14,7 @@ from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 
 from hasim.core.cib import Cib
+from hasim.core.properties import has_older_dc, read_properties, respell_properties
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.host_requirements import (
     DEFAULT_PREFIX,
@@ -47,6 +48,9 @@ def build_imported(options: ScenarioOptions) -> World:
     """Run the header's CIB on suitable servers, resuming from its status if it has one."""
     if options.cib is None:
         raise ValueError('the scenario "own" needs a "cib"')
+    if not (options.dialect.accepts_fencing_enabled or has_older_dc(read_properties(options.cib))):
+        options = replace(options, cib=respell_properties(options.cib))  # Keep newer names in effect.
+    assert options.cib is not None
     requirements = HostRequirements(options.cib)
     status = unpack_recorded_status(options.cib, options.start)
     dc = "" if status is None else find_recorded_dc(status)

@@ -201,6 +201,8 @@ class Machine:
     """The latest report since boot from each resource whose agent is a script."""
     checks_owners: bool = field(default=True, compare=False)
     """Whether alert agents and PostgreSQL need permission to use their files. See ``data/saved_attempts.toml``."""
+    respells_properties: bool = field(default=False, compare=False)
+    """Whether Pacemaker 3.0's names of cluster properties are stored under their older ones, and so take effect."""
     broken: bool = False
     """Whether the machine has failed and cannot be powered on until it is repaired."""
     is_bmc_down: bool = False

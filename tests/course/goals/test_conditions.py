@@ -232,7 +232,7 @@ def test_trial_within_a_trial_is_mentioned_once() -> None:
 
 
 def test_property_is_read_under_its_newer_name() -> None:
-    session = Session("two-servers")
+    session = Session("two-servers", dialect="3.0")
     session.run("node1", "crm_attribute --name fencing-enabled --update false")
     finding = evaluate(session, "property.stonith-enabled = true")
     assert not finding.met

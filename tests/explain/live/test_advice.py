@@ -77,7 +77,8 @@ def test_disabling_fencing_is_suggested_only_without_shared_data(text: str, is_o
     [("stonith-enabled=true", "stonith-enabled"), ("fencing-enabled=true stonith-enabled=false", "fencing-enabled")],
 )
 def test_property_is_changed_under_its_effective_name(properties: str, name: str) -> None:
-    session = Session.from_config(f"node 1: ash\nnode 2: elm\nprimitive job Dummy\nproperty {properties}\n")
+    text = f"node 1: ash\nnode 2: elm\nprimitive job Dummy\nproperty {properties} dc-version=3.0.2\n"
+    session = Session.from_config(text)
     (change,) = CandidateGenerator(run_scheduler(session.world).cluster).suggest_disabling_fencing()
     assert change.crm == f"crm configure property {name}=false"
 

@@ -41,7 +41,7 @@ def test_healthy_cluster_has_no_hazard(healthy: Session) -> None:
         ("crm configure property startup-fencing=false", "startup-fencing=false"),
         ("crm configure property cluster-recheck-interval=24h", "far above"),
         ("crm configure property stonith-max-attempts=1", "far below"),
-        ("crm_attribute --name fencing-timeout --update 1s", "fencing-timeout=1s"),
+        ("crm_attribute --name stonith-timeout --update 1s", "stonith-timeout=1s"),
         ("crm resource param switch set pcmk_delay_base 5min", "90 seconds"),
     ],
 )

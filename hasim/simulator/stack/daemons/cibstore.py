@@ -10,6 +10,7 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from hasim.core.cib import Cib, Dialect, Element
+from hasim.core.properties import respell_properties
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import list_peers, update_stack
@@ -107,6 +108,8 @@ def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user
     was replaced along with the configuration, the nodes join again unless `rejoin` is false.
     """
     old = get_cib(sim, node)
+    if sim.machines[node].respells_properties:
+        cib = respell_properties(cib)
     if cib.configuration == old.configuration:
         if cib.status == old.status and _get_unversioned_attributes(cib) == _get_unversioned_attributes(old):
             return False

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.failcount import parse_name
+from hasim.core.properties import DC_BUILDS
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import cibstore, events, status_edits
 from hasim.simulator.stack.daemons.attributes import merge, write_all
@@ -46,7 +47,6 @@ POST_JOIN_DELAY_MS, POST_TAKEOVER_DELAY_MS, POST_LOSS_DELAY_MS = 60, 1000, 1000
 """Time in ms until the scheduler runs after a join, after a takeover by a new DC, and after the loss of a node."""
 POST_NONMEMBER_LOSS_DELAY_MS = 10
 """The same after the loss of a node that had not joined the DC, or had already left it."""
-BUILDS = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 _PACKAGES = {Dialect.V1_1: "1.1.21-1.el7"}
 """The default package release for dialects whose version string includes it."""
 
@@ -209,7 +209,7 @@ def _add_dc_properties(sim: Simulation, dc: str) -> Cib:
 
 def _format_dc_version(sim: Simulation, dc: str) -> str:
     """Return the DC's version and build; in dialect 1.1 it includes the package's release."""
-    build, release = BUILDS[sim.dialect], _PACKAGES.get(sim.dialect)
+    build, release = DC_BUILDS[sim.dialect], _PACKAGES.get(sim.dialect)
     return build if release is None else f"{sim.machines[dc].packages.get('pacemaker', release)}-{build}"
 
 

@@ -40,6 +40,13 @@ def _read_sbd_timeout(sim: Simulation, node: str) -> int:
     return parse_duration(read_sysconfig(sim.machines[node].files).get("SBD_WATCHDOG_TIMEOUT"))
 
 
+def has_no_margin(sim: Simulation, node: str) -> bool:
+    """Return whether the cluster waits exactly as long as a node's watchdog, which Pacemaker still accepts."""
+    if node not in sim.stacks or sim.stacks[node].sbd is None:
+        return False
+    return 0 < get_watchdog_timeout(sim, node) == _read_sbd_timeout(sim, node)
+
+
 def find_watchdog_problem(sim: Simulation, node: str) -> str:
     """Return Pacemaker's error message if stonith-watchdog-timeout is unsafe on this node, or an empty string."""
     timeout = get_watchdog_timeout(sim, node)

@@ -18,7 +18,7 @@ from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.value_parsing import parse_boolean
-from hasim.core.properties import NEWER_NAMES
+from hasim.core.properties import OLDER_NAMES
 from hasim.data import load_toml
 from hasim.i18n import translate
 
@@ -84,7 +84,6 @@ SETTINGS: Final = {
     for scope in SettingScope
 }
 
-_OLDER_NAMES: Final = {newer: older for older, newer in NEWER_NAMES.items()}
 _SCOPES: Final = {
     "crm_config": SettingScope.CLUSTER,
     "resources": SettingScope.RESOURCE,
@@ -106,7 +105,7 @@ class SettingUse:
 
     def find_setting(self) -> SupportEntry | None:
         """Return the row of the table that applies, or None if Pacemaker does not know the name."""
-        table, name = SETTINGS[self.scope], _OLDER_NAMES.get(self.name, self.name)
+        table, name = SETTINGS[self.scope], OLDER_NAMES.get(self.name, self.name)
         setting = table.get(f"{name}={self.value.lower()}") or table.get(name)
         hyphenated = name.replace("_", "-")
         if setting is None and self.scope is SettingScope.CLUSTER and "-" not in name and hyphenated in table:

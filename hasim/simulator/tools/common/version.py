@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from hasim.core.cib import Dialect, Element
+from hasim.core.properties import DC_BUILDS
 from hasim.simulator.stack.daemons.cibstore import FEATURE_SETS, SCHEMAS
-from hasim.simulator.stack.daemons.election import BUILDS
 
 _VERSIONS = {Dialect.V1_1: "1.1.21-1.el7", Dialect.V2_1: "2.1.5", Dialect.V3_0: "3.0.2"}
 _AUTHORS = {Dialect.V1_1: "Andrew Beekhof"}
@@ -35,7 +35,7 @@ def format_version(dialect: Dialect) -> str:
 
 def format_features(dialect: Dialect) -> str:
     """Format the output of ``pacemakerd --features``."""
-    title = f"Pacemaker {get_pacemaker_version(dialect)} (Build: {BUILDS[dialect].rpartition('-')[2]})"
+    title = f"Pacemaker {get_pacemaker_version(dialect)} (Build: {DC_BUILDS[dialect].rpartition('-')[2]})"
     return f"{title}\n Supporting v{get_feature_set(dialect)}: {_FEATURES}\n"
 
 
@@ -45,7 +45,7 @@ def build_version_element(dialect: Dialect) -> Element:
         "program": "Pacemaker",
         "version": get_pacemaker_version(dialect),
         "author": _AUTHORS.get(dialect, _MANY_AUTHORS),
-        "build": BUILDS[dialect].rpartition("-")[2],
+        "build": DC_BUILDS[dialect].rpartition("-")[2],
         "features": _FEATURES,
     }
     return Element("version", attributes)

@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 
 from hasim.core.cib.duration import parse_duration, read_duration
 from hasim.core.cib.edits.nvpairs import delete_pair, find_pairs, set_pair
+from hasim.core.properties import DC_BUILDS
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.actions.action import Action
 from hasim.core.scheduler.configured_operations import read_op_options
 from hasim.core.scheduler.model import Clone, Group, Node, Primitive, Resource, WorkingSet
 from hasim.core.simulate.transition import simulate_transition
-from hasim.simulator.stack.daemons.election import BUILDS
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.working_set import unpack_working_set
 from hasim.simulator.tools.pacemaker.crm_resource.invocation import NO_OBJECT, Invocation
@@ -30,7 +30,7 @@ def wait_until_stable(run: Invocation) -> int:
     if limit < 0:
         raise _report_pending(run, [])
     pending = _list_pending_actions(run)
-    if not run.cluster.options.values.get("dc-version", "").endswith(BUILDS[run.dialect]):
+    if not run.cluster.options.values.get("dc-version", "").endswith(DC_BUILDS[run.dialect]):
         run.info("warning: wait option may not work properly in mixed-version cluster")
     while pending:
         if waited >= limit or not run.context.cluster.live:
