@@ -148,9 +148,11 @@ class ExerciseResult:
     warnings : tuple of str
         The harm that a solved step has done, and the parts of the check that could not run. They do not affect `done`.
     next_hints : tuple of str
-        What the Hint button of an unsolved step reveals, in order. Hints for what is already done are left out.
+        What the Hint button of an unsolved step reveals, in order: the hints of the first unmet goal.
     is_diagnosed : bool
         Whether `hint` names a change of the learner.
+    untested : tuple of int
+        The numbers, from 1, of the goals that cannot be tested until an earlier one is met. They count as unmet.
 
     Examples
     --------
@@ -166,6 +168,7 @@ class ExerciseResult:
     warnings: tuple[str, ...] = field(default=(), repr=False)
     next_hints: tuple[str, ...] = field(default=(), repr=False, compare=False)
     is_diagnosed: bool = field(default=False, repr=False, compare=False)
+    untested: tuple[int, ...] = field(default=(), repr=False, compare=False)
 
     def __bool__(self) -> bool:
         return bool(self.done)

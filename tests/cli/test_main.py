@@ -209,14 +209,14 @@ def test_grade_writes_one_row_per_learner(tmp_path: Path, capsys: pytest.Capture
     task = get_exercise("failover/bring-back")
     (tmp_path / "class" / "hanako").mkdir(parents=True)
     session = task.setup.create_session("en", task.name)
-    session.run("node1", "crm_mon -1")  # An exercise that was only opened gets no column.
+    session.run("node1", "crm resource move web node1")
     (tmp_path / "class" / "hanako" / "one.jsonl").write_text(session.dumps(), encoding="utf-8")
     (tmp_path / "class" / "taro.jsonl").write_text("nonsense")
     assert main(["grade", str(tmp_path / "class")]) == 2
     text = capsys.readouterr().out
     heading, hanako, taro = text.removeprefix("\ufeff").splitlines()
     assert heading.startswith("learner,failover/bring-back,total,")
-    assert hanako.startswith("hanako,0,0,100,failover/bring-back: counted-forever")
+    assert hanako.startswith("hanako,0,0,100,failover/bring-back: move-before-cleanup")
     assert taro.startswith("taro,,,")
     assert "taro.jsonl: cannot be loaded: " in taro
     assert main(["grade", str(tmp_path / "class"), "-o", str(tmp_path / "grades.csv")]) == 2

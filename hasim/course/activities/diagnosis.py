@@ -133,7 +133,8 @@ class AttemptDiagnoser:
         self._solution = solution
         self._right_lines = right_lines
         self._lang = lang
-        self._goal_words = set(_list_words(condition))
+        self._goal_words = set(list_words(condition))
+        self._goal_addresses = list(_iter_service_addresses(condition))
         self._show_config = "pcs config" if tools == "pcs" else "crm configure show"
         self._cleanup = f"{tools} resource cleanup"
         self._sample_commands = [(data["at"], data["run"]) for data in solution if "run" in data]
@@ -461,11 +462,9 @@ class AttemptDiagnoser:
     def _find_wrong_address(self) -> Iterator[Clue]:
         """Yield an address that the learner has configured, if no resource has the one that the goal requests."""
         addresses = _read_addresses(self._session.world)
-        goal_addresses = (word for word in self._goal_words if re.fullmatch(r"\d+(\.\d+){3}", word))
-        wanted = next(goal_addresses, VIRTUAL_ADDRESS)
-        tests_address = any(word == "served" or VIRTUAL_ADDRESS in word for word in self._goal_words)
-        if not tests_address or wanted in addresses.values():
+        if not self._goal_addresses or not set(self._goal_addresses).isdisjoint(addresses.values()):
             return
+        wanted = self._goal_addresses[0]
         initial_addresses = _read_addresses(self._session.replay.initial_world)
         for name, address in sorted(addresses.items() - initial_addresses.items()):
             text = translate("clue.wrong_address", self._lang, resource=name, address=address, wanted=wanted)
@@ -592,16 +591,30 @@ def list_edits(replies: Iterable[object]) -> list[str]:
     return [line for line in lines if find_change(ProgramRun("", "crm", ("configure", *line.split()), Dialect.V2_1))]
 
 
-def _list_words(value: object) -> Iterator[str]:
+def list_words(value: object) -> Iterator[str]:
     """Yield the keys and the strings of a condition, at every level."""
     if isinstance(value, Mapping):
         yield from value
-        yield from _list_words(list(value.values()))
+        yield from list_words(list(value.values()))
     elif isinstance(value, list | tuple):
         for item in value:
-            yield from _list_words(item)
+            yield from list_words(item)
     elif isinstance(value, str):
         yield value
+
+
+def _iter_service_addresses(value: object) -> Iterator[str]:
+    """Yield the addresses at which a condition expects a service, in its order. A netmask or a gateway is none."""
+    if isinstance(value, Mapping):
+        if "served" in value:
+            served = value["served"]
+            yield served if isinstance(served, str) else served.get("address", VIRTUAL_ADDRESS)
+        yield from _iter_service_addresses(list(omit_keys(value, "inputs").values()))
+    elif isinstance(value, list | tuple):
+        for item in value:
+            yield from _iter_service_addresses(item)
+    elif isinstance(value, str) and VIRTUAL_ADDRESS in value:
+        yield VIRTUAL_ADDRESS
 
 
 def _has_statement(finding: Explanation, *prefixes: str) -> bool:

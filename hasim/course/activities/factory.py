@@ -9,9 +9,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Final, Literal
 
+from hasim.course.activities.goal import Goal, Misconception, build_incident_goals, link_goals
 from hasim.course.activities.incidents import INCIDENT_PREFIX, Incident
 from hasim.course.activities.revisions import compute_revision
-from hasim.course.activities.task import Goal, Misconception, Task, build_incident_goals
+from hasim.course.activities.task import Task
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.questions.quiz import Distractor, Question, parse_question
 from hasim.course.solutions import is_wait, list_items, parse_script
@@ -56,7 +57,7 @@ def build_task(name: str, table: Table, seed: int = 0, tools: str = "crm") -> Ta
     title = Text(variant.get("title", variant["text"]), tools)
     text = Text(variant["text"], tools)
     goal_defaults = {"text": variant["text"]}
-    goals = tuple(Goal.from_table(goal_defaults | goal, tools) for goal in list_items(variant["goals"]))
+    goals = link_goals(Goal.from_table(goal_defaults | goal, tools) for goal in list_items(variant["goals"]))
     mistake_tables = variant.get("misconceptions", {})
     mistakes = tuple(Misconception(key, Text(item["hint"], tools), item) for key, item in mistake_tables.items())
     setup = _identify_setup(_build_setup(variant), table, seed)

@@ -16,7 +16,7 @@ from typing import Any, Final
 
 from hasim.course.variants import Table, omit_keys
 
-GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "prefer_hint", "is_opaque", "trial_names"}
+GOAL_TEXT_KEYS: Final = {"text", "hint", "hint_if", "hints", "skip_hint_if", "prefer_hint", "is_opaque", "trial_names"}
 """The keys of a goal that affect only what the learner reads."""
 _UNGRADED_KEYS: Final = {
     *("title", "text", "question", "hint", "hints", "notes", "labels", "misconceptions", "live", "points"),

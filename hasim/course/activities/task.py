@@ -6,19 +6,17 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import zip_longest
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib import Unsupported
+from hasim.course.activities.goal import Goal, Misconception, link_goals, read_step_hints
 from hasim.course.activities.incidents import Incident
-from hasim.course.activities.revisions import GOAL_TEXT_KEYS
 from hasim.course.activities.stray_copies import describe_stray_copy
 from hasim.course.exercise import ExerciseResult, ExerciseSetup, Inputs
-from hasim.course.goals.conditions import ConditionChecker, ConditionResult, FaultTrial
 from hasim.course.goals.log_answers import format_command
-from hasim.course.goals.queries import fork_at_start, list_inputs, run_trial
+from hasim.course.goals.queries import fork_at_start, list_inputs
 from hasim.course.solutions import Solution, adapt_constraint_ids, is_wait, list_items, parse_solution
-from hasim.course.variants import TOOLS, Table, Text, omit_keys
+from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import hide_history
 from hasim.replay.scenarios.editions import has_first_rules
@@ -33,144 +31,6 @@ if TYPE_CHECKING:
 
 _SENTENCE = re.compile(r"(?:“[^”]*”|「[^」]*」|`[^`]*`|.)+?(?:\. |。|$)", re.DOTALL)
 """Matches a sentence. A period in a quoted command does not end it."""
-
-_LEARNER_ERRORS: Final = (LookupError, SessionError)
-"""The errors of conditions that indicate a missing or stopped part of the learner's cluster."""
-
-
-@dataclass(slots=True)
-class Goal:
-    """A condition that the learner's cluster must satisfy. An opaque goal does not say what was observed."""
-
-    text: Text
-    condition: Table
-    hint: Text
-    is_opaque: bool = False
-    hint_if: Table = field(default_factory=dict)
-    """The conditions that show the cause that `hint` names."""
-    trial_names: tuple[Text, ...] = ()
-    """The name of each ``after`` trial in an acceptance test."""
-    prefer_hint: bool = False
-    """Whether `hint`, while it applies, is shown instead of a diagnosis of the learner's changes."""
-    _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
-    _cached: tuple[World, tuple[str, int], ConditionResult] | None = field(
-        default=None, init=False, repr=False, compare=False
-    )
-
-    @classmethod
-    def from_table(cls, table: Table, tools: str = "crm") -> Goal:
-        """Return the goal for a table with conditions and optionally the `GOAL_TEXT_KEYS`."""
-        condition = omit_keys(table, *GOAL_TEXT_KEYS)
-        text = Text(table.get("text", ""), tools)
-        hint = Text(table.get("hint", ""), tools)
-        names = tuple(Text(name, tools) for name in table.get("trial_names", ()))
-        is_opaque, prefer_hint = table.get("is_opaque", False), table.get("prefer_hint", False)
-        return cls(text, condition, hint, is_opaque, table.get("hint_if", {}), names, prefer_hint)
-
-    def examine(self, session: Session, lang: str) -> ConditionResult:
-        """Return whether the goal is met, what was observed, and the inputs of a failed trial."""
-        # The explanation is requested right after the result, and a trial on a copy is too slow to repeat.
-        key = lang, len(session.history)
-        if self._cached is not None:
-            world, last_key, finding = self._cached
-            if world is session.world and last_key == key:
-                return finding
-        checker = ConditionChecker(session, lang)
-        self._trials = checker.trials
-        try:
-            finding = checker.evaluate(self.condition)
-        except _LEARNER_ERRORS:
-            finding = ConditionResult(False)
-        if self.is_opaque:  # Drop what was observed, which would reveal the answer.
-            finding = ConditionResult(finding.met)
-        self._cached = session.world, key, finding
-        return finding
-
-    def list_trials(self, session: Session, lang: str) -> list[FaultTrial]:
-        """List the trials that decide the goal. One without a name is named after the goal."""
-        self.examine(session, lang)
-        names = iter(self.trial_names)
-        trials = []
-        for trial in self._trials:
-            name = trial.name or next(names, self.text).render(lang)
-            trials.append(trial._replace(name=name))
-        return trials
-
-    def is_met(self, session: Session) -> bool:
-        """Return whether a session meets the goal."""
-        return self.examine(session, session.lang).met
-
-    def has_hint_for(self, session: Session) -> bool:
-        """Return whether the conditions of the hint hold."""
-        return not self.hint_if or Goal.from_table(self.hint_if).is_met(session)
-
-    def explain(self, session: Session, lang: str) -> str:
-        """Return what was observed and what to do next, or ""."""
-        observation = self.examine(session, lang).text
-        hint = self.hint.render(lang) if self.has_hint_for(session) else ""
-        return join_sentences([observation, hint], lang)
-
-
-def build_incident_goals(variant: Table) -> tuple[Goal, ...]:
-    """Build an incident's goals. Check explains only the first unmet one, so their order keeps the cause hidden."""
-    base = variant["base"]
-    failover = {"failover": base["failover"] | variant.get("failover", {})}
-    if inputs := variant.get("before_failover"):
-        # Test the failover on a copy to which these inputs have been applied.
-        failover = {"after": {"inputs": inputs, **failover}}
-    # An incident without an answer or a repair condition does not get that goal.
-    conditions = {
-        "up": base["up"],
-        "answer": {"answer": variant["answer"]} if variant.get("answer") else None,
-        "repaired": variant.get("repaired"),
-        "failover": failover,
-    }
-    hints = {key: partial(translate, f"incident.unmet.{key}") for key in ("up", "answer", "repaired")}
-    goals = []
-    for key, condition in conditions.items():
-        if condition:
-            text = Text(partial(translate, f"incident.goal.{key}"))
-            hint = Text(hints.get(key, ""))
-            would_reveal_cause = key in ("up", "repaired")
-            goals.append(Goal(text, condition, hint, is_opaque=would_reveal_cause))
-    return tuple(goals)
-
-
-@dataclass(frozen=True, slots=True)
-class Misconception:
-    """A known mistake in solving a task. The gradebook reports its `name`, and the learner sees its `hint`."""
-
-    name: str
-    hint: Text
-    table: Table
-
-    def is_present(self, session: Session, goals: Sequence[Goal], lang: str) -> bool:
-        """Return whether the learner has made the mistake. The results of the goals and their trials are reused."""
-        if "problem" in self.table and not self._has_failover_problem(session, goals):
-            return False
-        # The author refers to goals by their numbers from 1, as in ``met = [1]`` and ``unmet = [2, 3]``.
-        must_be_met = [goals[number - 1] for number in self.table.get("met", ())]
-        must_be_unmet = [goals[number - 1] for number in self.table.get("unmet", ())]
-        if not all(goal.examine(session, lang).met for goal in must_be_met):
-            return False
-        if any(goal.examine(session, lang).met for goal in must_be_unmet):
-            return False
-        # The remaining keys form a condition, which is evaluated like a goal.
-        condition = omit_keys(self.table, "example", "met", "unmet", "problem")
-        return Goal.from_table(condition).examine(session, lang).met
-
-    def _has_failover_problem(self, session: Session, goals: Sequence[Goal]) -> bool:
-        """Return whether the failover trial of a goal ends with one of the errors under ``problem``."""
-        for goal in goals:
-            if "failover" not in goal.condition:
-                continue
-            try:
-                error = run_trial(session, **goal.condition["failover"]).error
-            except _LEARNER_ERRORS:
-                return False
-            if error and error.key in self.table["problem"]:
-                return True
-        return False
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -196,7 +56,8 @@ class Task:
     goals : tuple
         The conditions that must all hold.
     misconceptions : tuple
-        Checked in order while the task is unsolved. The first match provides the hint.
+        Checked in order while the task is unsolved. The first match provides the hint. One that also matches
+        the initial cluster is not reported by name.
     incident : object or None
         The history, the hints, and the evidence, if the task is an incident.
     cautions : tuple
@@ -206,8 +67,10 @@ class Task:
     --------
     >>> from hasim.course import get_exercise
     >>> task = get_exercise("failover/bring-back")
-    >>> task.evaluate(task.setup.create_session()).misconception
-    'counted-forever'
+    >>> session = task.setup.create_session()
+    >>> _ = session.run("node1", "crm resource move web node1")
+    >>> task.evaluate(session).misconception
+    'move-before-cleanup'
     """
 
     name: str
@@ -222,6 +85,7 @@ class Task:
     incident: Incident | None = None
     cautions: tuple[Goal, ...] = ()
     _surveys: dict[str, Survey] = field(default_factory=dict, init=False, compare=False)
+    _initial_goals: list[Goal] = field(default_factory=list, init=False, compare=False)
     _initial_marks: list[bool] = field(default_factory=list, init=False, compare=False)
 
     def __repr__(self) -> str:
@@ -253,22 +117,13 @@ class Task:
         return any(_has_key(goal.condition, "ran") for goal in self.goals)
 
     def list_hints(self, lang: str, session: Session | None = None) -> list[str]:
-        """Return the hints of a step in the language `lang`, except those for what `session` has already done."""
-        hints = list_items(self.variant.get("hints", []), lang, self.text.tools)
+        """Return the hints of a step in the language `lang`. Given `session`, they are those for its next goal."""
+        hints = read_step_hints(self.variant, lang, self.text.tools)
         if session is None:
-            return hints
-        remaining = []
-        # Each hint can have a goal number or a condition at the same position. Without one, it is always shown.
-        skip_conditions = self.variant.get("skip_hint_if", ())[: len(hints)]
-        for hint, skip_if in zip_longest(hints, skip_conditions):
-            if isinstance(skip_if, int):  # The number of a goal.
-                goal = self.goals[skip_if - 1]
-            else:
-                goal = Goal.from_table(skip_if or {})
-            is_done = goal.condition and goal.examine(session, lang).met
-            if not is_done:
-                remaining.append(hint)
-        return remaining
+            return [hint.text for hint in hints]
+        unmet = (number for number, goal in enumerate(self.goals, 1) if not goal.examine(session, lang).met)
+        next_number = next(unmet, None)
+        return [hint.text for hint in hints if hint.applies(session, next_number)]
 
     def list_inputs(
         self, session: Session, tools: str = "crm", checkpoint: World | None = None
@@ -338,12 +193,22 @@ class Task:
         unmet = self._select_goals(goals, met=False)
         findings = (goal.examine(session, lang) for goal in unmet)
         trial: Inputs = next((finding.trial for finding in findings if finding.trial), ())
+        untested = tuple(number for number, goal in enumerate(self.goals, 1) if not goal.can_be_tested(session, lang))
+        result = ExerciseResult(False, goals, trial=trial, untested=untested)
         for mistake in self.misconceptions:
             if mistake.is_present(session, self.goals, lang):
-                return ExerciseResult(False, goals, mistake.name, mistake.hint.render(lang), trial)
+                # What holds before the learner has done anything says nothing about the learner.
+                is_initial = mistake.is_present(*self._rewind_goals(session), "en")
+                return replace(result, misconception="" if is_initial else mistake.name, hint=mistake.hint.render(lang))
         # A copy that was started by hand distorts what the goals observe, so their own hints may not apply.
         hint = describe_stray_copy(session, lang) or _explain_goals(unmet, session, lang)
-        return ExerciseResult(False, goals, hint=hint, trial=trial)
+        return replace(result, hint=hint)
+
+    def _rewind_goals(self, session: Session) -> tuple[Session, list[Goal]]:
+        """Return the start of an attempt, and copies of the goals that keep their results for it."""
+        if not self._initial_goals:
+            self._initial_goals.extend(link_goals(self.goals))
+        return fork_at_start(session), self._initial_goals
 
     def _review(
         self, session: Session, goals: tuple[tuple[str, bool], ...], lang: str, checkpoint: World | None, *, warn: bool
@@ -396,8 +261,8 @@ class Task:
         50
         """
         if not self._initial_marks:
-            start = fork_at_start(session)
-            self._initial_marks.extend([_meets_all([goal], start) for goal in self.goals])
+            start, goals = self._rewind_goals(session)
+            self._initial_marks.extend([goal.examine(start, "en").met for goal in goals])
         pairs = zip(self._initial_marks, result.goals, strict=False)
         outcomes = [is_met for was_met, (_, is_met) in pairs if not was_met]
         if not outcomes:
@@ -444,6 +309,19 @@ class Task:
         if self.is_step and diagnoser.is_expected(clue):  # The step may want the learner to find this cause.
             return replace(result, next_hints=(clue.describe(lang), *result.next_hints))
         return replace(result, hint=clue.describe(lang), is_diagnosed=True)
+
+    def list_advice(self, session: Session, result: ExerciseResult, lang: str) -> list[str]:
+        """Return what the card says in `lang` about the unmet goals of `result`, the result for `session`.
+
+        For an incident, the hints that stop short of the solution follow.
+        """
+        texts = [result.hint]
+        if not self.incident:
+            texts += [goal.explain(session, lang) for goal in self._select_goals(result.goals, met=False)]
+        elif not self.is_exam:
+            texts.append(translate("incident.hints_describe_start", lang))
+            texts += [self.incident.format_hint(stage, lang) for stage in self.incident.hint_stages[:-1]]
+        return [text for text in dict.fromkeys(texts) if text]
 
     def _select_goals(self, outcomes: Sequence[tuple[str, bool]], *, met: bool) -> list[Goal]:
         """Return the met or the unmet goals, according to the ``goals`` of a result."""
@@ -551,28 +429,31 @@ class Task:
 
 def list_observations(task: Task, session: Session, result: ExerciseResult, lang: str) -> list[str]:
     """Return what was observed for each goal, without advice. It is "" if the goal is met or would repeat another."""
-    observations: list[str] = []
-    for goal, (_, is_met) in zip(task.goals, result.goals, strict=False):
-        text = ""
-        if not is_met:
-            # The observation is the first sentence. After a trial on a copy, it takes two: the test and its result.
-            count = 2 if goal.examine(session, lang).trial else 1
-            sentences = _SENTENCE.findall(goal.explain(session, lang))
-            text = "".join(sentences[:count]).strip()
-        is_repeated = any(text in earlier for earlier in observations)
-        observations.append("" if is_repeated else text)
-    return observations + list_harm_observations(task, result)[len(observations) :]
+    observations = list_basic_observations(task, result, lang)
+    for index, (goal, (_, is_met)) in enumerate(zip(task.goals, result.goals, strict=False)):
+        if is_met or observations[index]:
+            continue
+        # The observation is the first sentence. After a trial on a copy, it takes two: the test and its result.
+        count = 2 if goal.examine(session, lang).trial else 1
+        sentences = _SENTENCE.findall(goal.explain(session, lang))
+        text = "".join(sentences[:count]).strip()
+        is_repeated = any(text in earlier for earlier in observations[:index])
+        observations[index] = "" if is_repeated else text
+    return observations
 
 
-def list_harm_observations(task: Task, result: ExerciseResult) -> list[str]:
-    """Return "" for each of the task's own goals, followed by what was harmed, if anything."""
+def list_basic_observations(task: Task, result: ExerciseResult, lang: str) -> list[str]:
+    """Return the texts below the goals that even an exam shows: which are untested, and what was harmed."""
+    untested = translate("exercise.untested", lang)
+    own = [untested if number in result.untested else "" for number in range(1, len(task.goals) + 1)]
     harm_count = len(result.goals) - len(task.goals)  # Harm adds a goal to the result, which its hint describes.
-    return [""] * len(task.goals) + [result.hint] * harm_count
+    return own + [result.hint] * harm_count
 
 
 def _meets_all(goals: Sequence[Goal], session: Session) -> bool:
+    """Return whether a session meets some goals, which include all those that they need."""
     # The copies leave the attempt's results cached.
-    return all(replace(goal).is_met(session) for goal in goals)
+    return all(replace(goal, needs=()).is_met(session) for goal in goals)
 
 
 def _follows_solution(session: Session, solution: Inputs) -> bool:
@@ -593,7 +474,7 @@ def _has_key(value: object, key: str) -> bool:
 
 
 def _explain_goals(unmet: list[Goal], session: Session, lang: str) -> str:
-    """Return the first available hint, falling back to the first unmet goal and the resource placement."""
+    """Return the first available explanation, falling back to the first unmet goal and the resource placement."""
     for goal in unmet:
         if hint := goal.explain(session, lang):
             return hint

@@ -1,4 +1,4 @@
-"""Find the requirements in the text of a task that its goals do not check."""
+"""Find the requirements in the text of a task that its goals do not check, and the hints that can mislead."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any, Final
 
 from hasim.core.cib import Unsupported
+from hasim.course.activities.goal import read_step_hints
 from hasim.course.activities.task import Task
 from hasim.course.errors import TableError, describe_unknown
 from hasim.course.solutions import Solution
@@ -59,6 +60,19 @@ def find_untested_prohibitions(task: Task) -> Iterator[TableError]:
             clause = re.split(r"[,:\n]|\.(?!\S)", text[match.start() :])[0]
             advice = f'add an answer that does as wrong.NAME, with forbids.NAME = "{clause}"'
             yield TableError(("text",), f"nothing shows that Check notices if an answer ignores {clause!r}; {advice}")
+
+
+def find_unfounded_hints(task: Task, start: Session) -> Iterator[TableError]:
+    """Yield an error for each hint that belongs to no goal, and each misconception that holds at the `start`."""
+    hints = read_step_hints(task.variant, "en", "crm") if task.is_step else []
+    for hint in hints:
+        if hint.goal_number is None:
+            advice = "move it to the 'hints' of the goal that it helps with"
+            yield TableError(("hints",), f"the hint {hint.text!r} belongs to no goal; {advice}")
+    for mistake in task.misconceptions:
+        if mistake.is_present(start, task.goals, "en"):
+            advice = "add a condition that shows the mistake, or make the text the 'hint' of a goal"
+            yield TableError(("misconceptions", mistake.name), f"this holds before the learner does anything; {advice}")
 
 
 def find_unchecked_values(task: Task, start: Session, tools: str) -> Iterator[TableError]:

@@ -324,10 +324,11 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     # The schemas and the groups of keys from which the forms are composed.
     goal_texts = {"text": TEXT, "hint": TEXT, "hint_if": _CONDITION, "trial_names": _describe_list(TEXT)}
     goal_texts |= {"is_opaque": BOOLEAN, "prefer_hint": BOOLEAN}
-    goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     goal_count = len(list_items(activity.get("goals")))
     goal_number = _describe_choice("goal number", range(1, goal_count + 1))
     numbers = _describe_list(goal_number)
+    goal_texts["needs"] = _allow_list(goal_number)
+    goals = _allow_list(_describe_conditions(goal_texts)) | {"minItems": 1}
     mistake = _describe_conditions(
         {"hint": TEXT, "example": SOLUTION}, "hint", met=numbers, unmet=numbers, problem=_allow_list(STRING)
     )
@@ -343,8 +344,10 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     lesson = _INTEGER | {"minimum": 1}
 
     # The keys that are specific to each form.
-    step: dict[str, Schema] = {"goals": goals, "hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
     optional_condition = _if_else({"maxProperties": 0}, {}, _CONDITION)
+    goal_hints = {"hints": _HINTS, "skip_hint_if": _describe_list({"type": "object"} | optional_condition)}
+    step: dict[str, Schema] = {"hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
+    step["goals"] = _allow_list(_describe_conditions(goal_texts | goal_hints)) | {"minItems": 1}
     step["cautions"] = cautions
     step["skip_hint_if"] = _describe_list(_if_table(optional_condition, goal_number))
     exercise = {
@@ -523,6 +526,14 @@ def _validate_keys(table: Table, form: str, forms: Mapping[str, Schema]) -> None
             raise TableError((key,), f"this is {_FORM_NAMES[form]}, but {key!r} belongs to {' or '.join(owners)}")
 
 
+def _validate_needs(goals: Any) -> None:
+    """Raise TableError if a goal needs itself or a later one."""
+    for index, goal in enumerate(list_items(goals)):
+        if any(number > index for number in list_items(goal.get("needs", []))):
+            path = ("goals", index, "needs") if isinstance(goals, list) else ("goals", "needs")
+            raise TableError(path, "a goal can need only the goals above it")
+
+
 def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, Any]:
     """Validate the table of a "task" or a "question", and return it with everything that it refers to.
 
@@ -541,6 +552,7 @@ def compile_activity(name: str, table: Table, kind: str = "task") -> dict[str, A
     compiled = _include_base(table) if form == "incident" else dict(table)
     variant = build_variant(name, compiled, seed=0)
     validate_table(variant, forms[form])
+    _validate_needs(variant.get("goals", []))
     if variant.get("kind") == "post-mortem" or variant.keys() & {"question", "answer"}:
         validate_table(variant, {"required": ["question", "answer"]})
     if form == "quiz":

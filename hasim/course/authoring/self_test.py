@@ -9,15 +9,20 @@ from dataclasses import replace
 from typing import Final
 
 from hasim.core.cib import CibError
+from hasim.course.activities.diagnosis import list_words
 from hasim.course.activities.factory import Activity, build_activity
 from hasim.course.activities.incidents import Incident
 from hasim.course.activities.task import Task
-from hasim.course.authoring.requirements import find_unchecked_values, find_untested_prohibitions, list_wrong_answers
+from hasim.course.authoring.requirements import (
+    find_unchecked_values,
+    find_untested_prohibitions,
+    list_wrong_answers,
+)
 from hasim.course.authoring.schema import validate_names
 from hasim.course.errors import KeyPath, TableError, describe_unknown
 from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.goals.log_answers import is_same_time
-from hasim.course.lessons.setup_errors import apply_inputs, create_session, find_broken_line, list_causes
+from hasim.course.lessons.setup_errors import MAX_CAUSES, apply_inputs, create_session, find_broken_line, list_causes
 from hasim.course.questions.question import is_correct
 from hasim.course.questions.quiz import Question
 from hasim.course.solutions import Solution
@@ -49,7 +54,7 @@ def verify_activity(
 
     A step needs `start`, the lesson's session before it, which is not modified. `thorough` also tests the alternative
     solutions, the wrong ones, and the examples of misconceptions, with the first seed. It then looks for requirements
-    of the text that are not checked, which are passed to `warn` instead of being raised, if that is given.
+    of the text that are not checked, and for unfounded hints. If `warn` is given, it gets those errors instead.
     """
     has_variants = "values" in table or "one_of" in table
     if not has_variants:
@@ -89,7 +94,7 @@ def _describe_placeholders(activity: Activity, faulty_line: str) -> str:
 def _verify_variant(
     activity: Activity, tools: Sequence[str], start: Session | None, thorough: bool
 ) -> list[TableError]:
-    """Raise TableError if one variant of a question or a task does not work. Return its unchecked requirements."""
+    """Raise TableError if one variant of a question or a task does not work. Return its lesser faults."""
     if isinstance(activity, Question):
         _verify_question(activity, _create_session(activity))
         return []
@@ -103,7 +108,10 @@ def _verify_variant(
             return []
         _verify_other_answers(activity, session, tools[0])
         _verify_repairs(activity, session, tools[0])
-        return [*find_untested_prohibitions(activity), *find_unchecked_values(activity, session, tools[0])]
+        return [
+            *find_untested_prohibitions(activity),
+            *find_unchecked_values(activity, session, tools[0]),
+        ]
 
 
 @contextmanager
@@ -273,7 +281,7 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
         if not met:
             unmet.append(f"* {text.rstrip('.')}. {note}".rstrip())
     failures = _find_failures(session.history)
-    causes = list_causes(session)
+    causes = [*list_causes(session), *_list_placements(task, session)]
     lines = ["this solution does not meet these goals:", *unmet, *failures.values(), *causes]
     # If every command has succeeded, the setup may be to blame.
     line = None if failures else find_broken_line(task.setup, session)
@@ -282,6 +290,18 @@ def _require_pass(task: Task, path: KeyPath, session: Session) -> None:
         raise TableError(("setup", "configure"), "\n".join(lines), line)
     first_failed_command = next(iter(failures), "")
     raise TableError(path, "\n".join(lines), first_failed_command)
+
+
+def _list_placements(task: Task, session: Session) -> list[str]:
+    """Return the answer of `Session.why` for each resource that an unmet goal names, if it adds to the diagnosis."""
+    if session.view() is None:
+        return []
+    conditions = [goal.condition for goal in task.goals if not goal.examine(session, "en").met]
+    resources = read_resources(session.world)
+    names = [word for word in dict.fromkeys(list_words(conditions)) if word in resources]
+    known = " ".join(list_causes(session))
+    answers = dict.fromkeys(session.why(name, lang="en").cause for name in names[:MAX_CAUSES])
+    return [f"Why: {answer}" for answer in answers if answer not in known]
 
 
 def _verify_incident(incident: Incident, variant: Table, tools: Sequence[str]) -> None:
@@ -315,7 +335,9 @@ def _verify_other_answers(task: Task, start: Session, tools: str) -> None:
         if "example" in mistake.table:
             path = ("misconceptions", mistake.name, "example")
             example = _apply_answer(task, start, path, mistake.table["example"], tools)
-            found = task.evaluate(example).misconception
+            present = (each.name for each in task.misconceptions if each.is_present(example, task.goals, "en"))
+            is_solved = all(goal.examine(example, "en").met for goal in task.goals)
+            found = "" if is_solved else next(present, "")
             if found != mistake.name:
                 reason = f"this example is detected as {found!r}" if found else "this example is not detected"
                 raise TableError(path, reason)

@@ -50,9 +50,11 @@ from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import Sandbox, hide_history, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
+from hasim.simulator.linux.machine import LoginShell
 from hasim.simulator.stack.status import http_client
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, OperationStartRecord
+from hasim.simulator.tools.runtime.shell_runner import CommandResult
 
 Nodes = str | list[str]
 """A node name, a list of names, or "all"."""
@@ -139,8 +141,8 @@ class ConditionChecker:
     ) -> Iterator[ConditionResult]:
         """Compare values by name, skipping those expected to be None. `kind` selects Pacemaker's default values.
 
-        `kind` is "cluster" for cluster properties, or "meta" for meta-attributes. `owner` is the resource, node,
-        constraint, or section that the messages name.
+        `kind` is "cluster" for cluster properties, "meta" for meta-attributes, or "operation". `owner` is the resource,
+        node, constraint, or section that the messages name.
 
         `misplaced` holds a resource's parameters if `values` are its meta-attributes, and vice versa.
         """
@@ -185,6 +187,12 @@ class ConditionChecker:
         if nodes == "all":
             return list(self._session.nodes)
         return [nodes] if isinstance(nodes, str) else nodes
+
+    def _run_probe(self, node: str, line: str) -> CommandResult:
+        """Run a command on a copy, without the variables, aliases, and directory of the learner's shell."""
+        world = self._session.world
+        machines = {**world.machines, node: replace(world.machines[node], shell=LoginShell())}
+        return Sandbox(replace(world, machines=machines)).run(node, line)
 
     def _find_running_nodes(self, name: str, role: str = "") -> set[str]:
         nodes = set(self._session.running().get(name, ()))
@@ -318,7 +326,7 @@ class ConditionChecker:
         for interval in intervals:
             options = read_op_options(leaf, task, interval)
             if parse_boolean(options.get("enabled")) is not False:
-                results.append(_require_all([exists, *self._compare_values(options, expected, owner)]))
+                results.append(_require_all([exists, *self._compare_values(options, expected, owner, "operation")]))
         return _require_any(results, self._report(False, "no_monitor", resource=leaf.configured_id))
 
     def check_group(self, members: list[str], id: str = "") -> Iterator[ConditionResult]:
@@ -333,9 +341,10 @@ class ConditionChecker:
         missing = self._report(False, "no_group" if id else "ungrouped", name=id or members[0])
         yield _require_any(results, missing)
 
-    def check_fail_count(self, resource: str, count: Any, on: Nodes = "all") -> Iterator[ConditionResult]:
-        """Check the fail count of each primitive of a resource on each node."""
-        for name in self._list_primitives(resource):
+    def check_fail_count(self, count: Any, resource: str = "", on: Nodes = "all") -> Iterator[ConditionResult]:
+        """Check the fail count of each primitive of a resource, or of the whole cluster, on each node."""
+        names = self._list_primitives(resource) if resource else list(self._session.running())
+        for name in names:
             for node in self._list_nodes(on):
                 actual = format_score(queries.get_fail_count(self._session, name, node))
                 yield self._report(matches_value(actual, count), "fail_count", resource=name, node=node, actual=actual)
@@ -582,7 +591,7 @@ class ConditionChecker:
             for state, negation, wanted in (("active", "inactive", active), ("enabled", "disabled", enabled)):
                 if wanted is None:
                     continue
-                result = Sandbox(self._session.world).run(node, f"systemctl is-{state} {name}")
+                result = self._run_probe(node, f"systemctl is-{state} {name}")
                 has_state = not result.exit
                 key = state if has_state else negation
                 yield self._report(has_state == wanted, key, name=name, node=node)
@@ -601,9 +610,9 @@ class ConditionChecker:
             yield self._report(met, "blocked" if met else "not_blocked", port=port, node=node)
 
     def check_probe(self, run: str, on: Nodes = "all", status: Any = 0, output: str = "") -> Iterator[ConditionResult]:
-        """Check the exit status and the output of a command, which runs on a copy of each node."""
+        """Check the exit status and the output of a command, which runs in a new shell on a copy of each node."""
         for node in self._list_nodes(on):
-            result = Sandbox(self._session.world).run(node, run)
+            result = self._run_probe(node, run)
             met = matches_value(str(result.exit), status)
             yield self._report(met, "probe", command=run, node=node, status=result.exit)
             if output:

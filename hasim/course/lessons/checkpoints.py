@@ -57,7 +57,8 @@ class RecordedCell:
     @property
     def uses_lesson_cluster(self) -> bool:
         """Whether the cell starts from the state that the previous cell left."""
-        return not (self.header or self.has_own_board)
+        is_export = self.source.strip() == "export_project()"  # It reads another lesson's notebook.
+        return not (self.header or self.has_own_board or is_export)
 
 
 def get_builtin_path(lesson: str, tools: str) -> Path:

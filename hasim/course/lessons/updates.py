@@ -16,7 +16,7 @@ from typing import Any, Final, NamedTuple
 
 from hasim.course.activities.factory import classify_table
 from hasim.course.activities.revisions import compute_revision
-from hasim.course.learner.record import MIME_TYPE
+from hasim.course.learner.record import DONE_PREFIX, MIME_TYPE, NotebookRecord
 from hasim.course.lessons.cell_kinds import CARD_KINDS, METADATA_KEY, classify_cell
 from hasim.course.lessons.registry import expand_id, list_tables
 from hasim.course.variants import Table
@@ -81,6 +81,7 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
         base |= {cell_id: versions[cell_id] for cell_id in _list_number_edits(built, installed["cells"])}
         replaced_sources = [_get_source(cell) for cell in built if base[cell["id"]] != versions.get(cell["id"])]
 
+    base = base | _select_passed(saved, base, versions)
     cells = saved["cells"]
     if base != versions or not is_same_build:
         cells = _merge_cells(cells, installed["cells"], base, versions)
@@ -89,6 +90,19 @@ def merge_lesson(saved: Notebook, installed: Notebook, own_tables: Mapping[str, 
     if build_info:
         metadata[METADATA_KEY] = build_info
     return LessonMerge(saved | {"cells": cells, "metadata": metadata}, replaced_sources)
+
+
+def _select_passed(
+    saved: Notebook, base: Mapping[str, CellVersion], versions: Mapping[str, CellVersion]
+) -> dict[str, CellVersion]:
+    """Return the new versions of the passed tasks whose cells are unchanged, so that they are not asked again."""
+    try:
+        keys = NotebookRecord.from_notebook(saved).answers
+    except ValueError:  # The record is damaged.
+        return {}
+    done_ids = (key.rpartition(":")[2] for key in keys if key.startswith(DONE_PREFIX))
+    kept_ids = (cell_id for cell_id in done_ids if cell_id in base and cell_id in versions)
+    return {cell_id: versions[cell_id] for cell_id in kept_ids if base[cell_id].source == versions[cell_id].source}
 
 
 def _list_number_edits(saved: list[Cell], installed: list[Cell]) -> list[str]:

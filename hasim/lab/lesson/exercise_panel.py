@@ -17,7 +17,7 @@ from typing import Any
 from hasim.core.errors import SessionError
 from hasim.course import ExerciseError, ExerciseResult, Question
 from hasim.course.activities.factory import Activity, build_activity
-from hasim.course.activities.task import Task, list_harm_observations, list_observations
+from hasim.course.activities.task import Task, list_basic_observations, list_observations
 from hasim.course.exercise import Inputs
 from hasim.course.learner.spaced_repetition import LOG_FILE, PracticeAttempt, record_attempt
 from hasim.course.lessons.notebooks import detect_command_language
@@ -631,7 +631,7 @@ class ExercisePanel:
             goals = mark_goals(self.result, has_failed=not self._is_auto_checked)
             observations = self._observations
             if not self._has_full_feedback and isinstance(self.exercise, Task):
-                observations = list_harm_observations(self.exercise, self.result)  # The task does not state this goal.
+                observations = list_basic_observations(self.exercise, self.result, self.lang)
             checklist = render_checklist(goals, observations, self.lang)
             return checklist + render_warnings(self.result.warnings, self.lang)
         if self._has_full_feedback and isinstance(self.exercise, Task):
@@ -750,6 +750,7 @@ def _render_attempt(attempt: str, lang: str) -> str:
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:
     """Convert a result to the form that is stored in a session file."""
     saved = {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
+    saved["untested"] = result.untested
     return saved | {"trial": [dict(entry) for entry in result.trial], "warnings": result.warnings}
 
 
@@ -759,6 +760,7 @@ def parse_result(data: Any) -> ExerciseResult | None:
         goals = tuple((str(text), bool(met)) for text, met in data["marks"])
         trial = tuple(map(dict, data.get("trial", ())))
         warnings = tuple(map(str, data.get("warnings", ())))
-        return ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]), trial, warnings)
+        result = ExerciseResult(bool(data["done"]), goals, str(data["slip"]), str(data["hint"]), trial, warnings)
+        return replace(result, untested=tuple(number for number in data.get("untested", ()) if isinstance(number, int)))
     except TypeError, KeyError, ValueError:
         return None

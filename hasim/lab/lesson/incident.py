@@ -26,10 +26,7 @@ from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_s
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
 from hasim.lab.notebook import display_markdown, is_unattended
 from hasim.lab.record import RECORD
-from hasim.lab.widgets.card import (
-    CardAction,
-    render_note,
-)
+from hasim.lab.widgets.card import CardAction, render_note
 from hasim.replay.files.autosave_journal import ATTEMPT_KEY
 from hasim.replay.log.inputs import SOLUTION_KEY
 
@@ -232,8 +229,11 @@ class IncidentPanel(ExercisePanel):
         super()._render(remark)
 
     def _render_hints(self) -> str:
+        if not (self._has_hints and self.hint_count):
+            return ""
+        note = render_note(translate("incident.hints_describe_start", self.lang))
         hints = (render_markdown(self._format_hint(stage)) for stage in self._incident.hint_stages[: self.hint_count])
-        return "".join(f'<div class="hasim-card-hint">{hint}</div>' for hint in hints) if self._has_hints else ""
+        return note + "".join(f'<div class="hasim-card-hint">{hint}</div>' for hint in hints)
 
     def _create_hint_action(self) -> CardAction:
         """Return the Hint button. After the first hint, its label says what the next one reveals."""

@@ -219,6 +219,9 @@ class StepPanel:
         self._verdict = ""
         self._is_solving = False
         self._hint_count = lesson.count_hints(view.controller.session)
+        self._hinted_goal: int | None = None
+        """The position of the goal to work on, whose hints `_hint_count` counts."""
+        self._other_hint_counts: dict[int, int] = {}
         self._hints: tuple[str, ...] = ()
         self._diagnosis = ""
         """The learner's change that explains the first unmet goal. It is shown without being asked for."""
@@ -453,7 +456,7 @@ class StepPanel:
             return
         attempts = list_attempts(session.history[since:])
         result = self._step.add_hints(result, hide_history(session, since), lang)
-        self._hints = result.next_hints
+        self._follow_hints(result)
         self._diagnosis = ""
         self._cancel_trial()
         if self._opened_blocked and not result.done:  # The learner may have taken the change back, or started over.
@@ -473,6 +476,18 @@ class StepPanel:
             self._feedback = render_checklist(mark_goals(result, has_failed=False), (), lang)
             self._verdict = render_note(_describe_failure(attempts, lang))
         self._render()
+
+    def _follow_hints(self, result: ExerciseResult) -> None:
+        """Offer the hints of the goal to work on. The learner asks for those of each goal separately."""
+        self._hints = result.next_hints
+        marks = [is_met for _, is_met in result.goals]
+        if all(marks):
+            return
+        previous, self._hinted_goal = self._hinted_goal, marks.index(False)
+        if previous is not None and previous != self._hinted_goal:
+            self._other_hint_counts[previous] = self._hint_count
+            self._hint_count = self._other_hint_counts.get(self._hinted_goal, 0)
+            self._save_mark()
 
     def _evaluate(self, since: int) -> ExerciseResult:
         """Evaluate the goals in the state that met them before the step opened, or else in the current one."""

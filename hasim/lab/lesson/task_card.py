@@ -136,9 +136,12 @@ def list_attempts(steps: Iterable[Step]) -> list[Step]:
 
 
 def mark_goals(result: ExerciseResult, *, has_failed: bool) -> list[tuple[str, bool | None]]:
-    """Return each goal with its mark in the checklist. A goal that is merely not reached yet is neutral (None)."""
+    """Return each goal with its mark in the checklist. A goal that is not reached or tested yet is neutral (None)."""
     unmet_mark = False if has_failed else None
-    return [(goal, is_met or unmet_mark) for goal, is_met in result.goals]
+    return [
+        (goal, None if number in result.untested else is_met or unmet_mark)
+        for number, (goal, is_met) in enumerate(result.goals, 1)
+    ]
 
 
 def format_inputs(inputs: Iterable[Mapping[str, Any]], lang: str) -> str:

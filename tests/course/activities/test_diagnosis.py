@@ -212,7 +212,7 @@ def test_uncommitted_change_is_named() -> None:
 
 
 def test_rejected_password_meets_no_goal_about_the_login_and_skips_the_hints_to_create_a_device() -> None:
-    assert len(attempt_task("project/fencing").check().next_hints) == 3
+    assert "needs a fence device" in attempt_task("project/fencing").check().next_hints[0]
     result = attempt_task("project/fencing", *list_solution("project/fencing", "password=apc", "password=acp")).check()
     assert [met for text, met in result.goals if re.search("log ?in|password", text)] == [False]
     assert not [hint for hint in result.next_hints if re.search("needs a fence device|Create", hint)]

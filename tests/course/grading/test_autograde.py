@@ -38,7 +38,10 @@ def test_solution_is_graded() -> None:
 
 def test_misconception_is_reported() -> None:
     session = get_exercise(NAME).setup.create_session("ja", NAME)
-    assert "counted-forever" == grade_session("taro", session.dumps()).misconception
+    session.run("node1", "crm_mon -1")
+    assert not grade_session("taro", session.dumps()).misconception
+    session.run("node1", "crm resource move web node1")
+    assert "move-before-cleanup" == grade_session("taro", session.dumps()).misconception
 
 
 def test_quiz_answer_is_reevaluated() -> None:
