@@ -36,7 +36,7 @@ from hasim.course.goals.constraints import (
     list_resources,
     unpack_with_constraints,
 )
-from hasim.course.goals.named_conditions import CHECKS
+from hasim.course.goals.named_conditions import CHECKS, OBSERVATIONS
 from hasim.course.goals.queries import run_trial
 from hasim.course.goals.values import format_value, matches_value
 from hasim.course.solutions import list_items, parse_solution
@@ -661,7 +661,11 @@ class ConditionChecker:
 
     def check_check(self, name: str, **arguments: Any) -> Iterator[ConditionResult]:
         """Run one of the named checks, which are written in Python."""
-        yield ConditionResult(CHECKS[name](self._session, **arguments))
+        if name in OBSERVATIONS:
+            observation = OBSERVATIONS[name](self._session, self._lang)
+            yield ConditionResult(not observation, observation)
+        else:
+            yield ConditionResult(CHECKS[name](self._session, **arguments))
 
     # History since the step or task began
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping
 from itertools import product
 from math import inf
-from typing import Final
+from typing import Final, NamedTuple
 
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
@@ -26,6 +26,7 @@ from hasim.course.goals.queries import (
 )
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
 from hasim.explain.runtime_facts import unpack_now
+from hasim.i18n import translate
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -212,18 +213,48 @@ def _prepare_manual_test(session: Session, node: str) -> Session:
     return probe
 
 
-def run_manual_test(session: Session, node: str) -> tuple[bool, str]:
-    """Run the lesson's manual agent test outside the cluster. Return whether it passed, and its error output."""
+class ManualTest(NamedTuple):
+    """The message key and the fields that describe the first wrong step of a manual test, and its error output."""
+
+    failure: tuple[str, dict[str, object]] | None
+    errors: str
+
+    @property
+    def is_unsupported(self) -> bool:
+        """Whether the agent uses something that is not simulated."""
+        return "not simulated by hasim" in self.errors
+
+
+def run_manual_test(session: Session, node: str) -> ManualTest:
+    """Run the lesson's manual agent test outside the cluster."""
     probe = _prepare_manual_test(session, node)
-    passed = True
+    failure = None
     errors = ""
-    for action, status, processes in MANUAL_TEST:
+    for number, (action, status, processes) in enumerate(MANUAL_TEST, 1):
         result = probe.run(node, f"{AGENT} {action}")
-        process_ids = probe.run(node, "pgrep -x sleep").stdout.split()  # The worker is a sleep process.
-        if result.exit != status or len(process_ids) != processes:
-            passed = False
+        count = len(probe.run(node, "pgrep -x sleep").stdout.split())  # The worker is a sleep process.
         errors += result.stderr
-    return passed, errors
+        if failure or (result.exit, count) == (status, processes):
+            continue
+        fields: dict[str, object] = {"node": node, "number": number, "action": action}
+        if count != processes:
+            failure = "processes", fields | {"actual": count, "expected": processes}
+        else:
+            is_stale = not count and probe.world.machines[node].find_file(PID_FILE) is not None
+            failure = "stale_file" if is_stale else "status", fields | {"actual": result.exit, "expected": status}
+    return ManualTest(failure, errors)
+
+
+def describe_manual_test(session: Session, lang: str) -> str:
+    """Say where the agent first fails the manual test, or return "" if it passes on every node."""
+    for node in session.nodes:
+        test = run_manual_test(session, node)
+        if test.failure and test.is_unsupported:
+            return translate("condition.agent.unsupported", lang, node=node)
+        if test.failure:
+            key, fields = test.failure
+            return translate(f"condition.agent.{key}", lang, **fields)
+    return ""
 
 
 def run_after_crash(session: Session, node: str, action: str) -> int | None:
@@ -243,8 +274,7 @@ def _is_agent_correct(session: Session, node: str) -> bool:
     stop_status = run_after_crash(session, node, "stop")
     if not monitor_status or stop_status != 0:
         return False
-    passed, _ = run_manual_test(session, node)
-    return passed
+    return not run_manual_test(session, node).failure
 
 
 def _leaves_process(session: Session, node: str) -> bool:
@@ -354,10 +384,8 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "moved-after-crashes": has_moved_after_crashes,
     "worker-runs-once": lambda session: len(list_process_nodes(session)) == 1,
     "worker-recovers": recovers_on,
-    "agent-passes-test": lambda session: all(run_manual_test(session, node)[0] for node in session.nodes),
-    "agent-not-simulated": lambda session: any(
-        "not simulated by hasim" in run_manual_test(session, node)[1] for node in session.nodes
-    ),
+    "agent-passes-test": lambda session: not describe_manual_test(session, "en"),
+    "agent-not-simulated": lambda session: any(run_manual_test(session, node).is_unsupported for node in session.nodes),
     "agent-leaves-process": lambda session: any(_leaves_process(session, node) for node in session.nodes),
     "agent-correct-once": lambda session: sum(_is_agent_correct(session, node) for node in session.nodes) == 1,
     "agent-misses-crash": lambda session: any(run_after_crash(session, node, "monitor") == 0 for node in session.nodes),
@@ -375,3 +403,5 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "unchanged": is_unchanged,
 }
 """The checks by name. Each takes the session and the other keys of its table."""
+OBSERVATIONS: Final[Mapping[str, Callable[[Session, str], str]]] = {"agent-passes-test": describe_manual_test}
+"""For some checks, a function that says in a language why the check fails, or returns "" if it passes."""
