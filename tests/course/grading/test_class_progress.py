@@ -91,7 +91,9 @@ def test_unusable_files_are_reported_per_learner(
     files["binary"].write_bytes(b"\x81 \xff\xfd" * 9)
     files["deep"].parent.joinpath(*"d" * 30).mkdir(parents=True)
     header = get_exercise("failover/bring-back").setup.create_session("en", "failover/bring-back").dumps()
-    files["cp932"].write_bytes((header + '{"at": "node1", "run": "crm resource move web node1 # 世界"}\n').encode("cp932"))
+    files["cp932"].write_bytes(
+        (header + '{"at": "node1", "run": "crm resource move web node1 # 世界"}\n').encode("cp932")
+    )
     (tmp_path / "cp932" / "practice.jsonl").write_text("{}")
     assert main([command, str(tmp_path)]) == (2 if command == "grade" else 0)
     lines = capsys.readouterr().out.splitlines()[1:]
