@@ -9,11 +9,12 @@ import errno
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from itertools import compress
+from itertools import chain, compress
 from operator import is_not
 
 from hasim.core.cib import Unsupported
 from hasim.core.cib.compression import compress as compress_data
+from hasim.simulator.linux.packed_mapping import PackedMapping
 from hasim.util.fast_replace import replace
 
 _WORDS = {
@@ -29,6 +30,8 @@ _WORDS = {
     errno.ENOSPC: "No space left on device",
 }
 ENDLESS_DEVICES = ("/dev/random", "/dev/urandom", "/dev/zero")
+_LONG_CHUNK_CHARACTERS = 512
+_BLOCK_CHUNKS = 32
 _LINK_LIMIT = 40  # Linux's MAXSYMLINKS
 
 
@@ -50,25 +53,27 @@ class FileType(StrEnum):
 class FileContent:
     """Text stored in chunks, so that appending to a long log does not copy all of it.
 
-    Chunk lengths decrease like the digits of a binary counter: there are about log2(size) chunks, and each
-    character is copied about that many times.
+    Short chunks are merged like the digits of a binary counter. A long one is never copied again, because the earlier
+    steps of a session would keep every copy. `earlier` holds the chunks before `pieces`, in blocks.
     """
 
     pieces: tuple[str, ...] = ()
+    earlier: tuple[tuple[str, ...], ...] = ()
 
     def append(self, text: str) -> FileContent:
         """Return a copy with ``text`` appended."""
         pieces = list(self.pieces)
-        while pieces and len(pieces[-1]) <= len(text):
+        while pieces and len(pieces[-1]) <= min(len(text), _LONG_CHUNK_CHARACTERS):
             text = pieces.pop() + text
-        pieces.append(text)
-        return FileContent(tuple(pieces))
+        if len(pieces) >= _BLOCK_CHUNKS and len(pieces[-1]) > _LONG_CHUNK_CHARACTERS:
+            return FileContent((text,), (*self.earlier, tuple(pieces)))
+        return FileContent((*pieces, text), self.earlier)
 
     def __str__(self) -> str:
-        return "".join(self.pieces)
+        return "".join(chain(*self.earlier, self.pieces) if self.earlier else self.pieces)
 
     def __len__(self) -> int:
-        return sum(map(len, self.pieces))
+        return sum(map(len, chain(*self.earlier, self.pieces)))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, FileContent) and str(self) == str(other)
@@ -151,6 +156,14 @@ class FileSystem:
     """
 
     entries: Mapping[str, FileEntry] = field(default_factory=lambda: _ROOT)
+
+    def pack(self, earlier: PackedMapping[FileEntry] | None) -> PackedMapping[FileEntry]:
+        """Store the same entries in less memory, sharing them with `earlier`, and return them. Reading gets slower."""
+        entries = self.entries
+        if not isinstance(entries, PackedMapping):
+            entries = PackedMapping(entries, earlier)
+            object.__setattr__(self, "entries", entries)
+        return entries
 
     def resolve(self, path: str, *, follow: bool = True) -> str:
         """Return the path with symbolic links resolved; the last component need not exist.

@@ -36,12 +36,13 @@ def test_find_agrees_with_get_entry(follow: bool) -> None:
             assert files.find(path, follow=follow) is expected, path
 
 
-def test_repeated_appends_keep_piece_count_logarithmic() -> None:
+def test_repeated_appends_copy_few_pieces() -> None:
     """Appending stays cheap and leaves the previous content unchanged."""
     content = FileContent()
     for number in range(10_000):
         before, content = content, content.append(f"line {number:05d}\n")
-    assert len(content.pieces) <= 20
+    assert len(content.pieces) <= 50
+    assert str(content) == "".join(f"line {number:05d}\n" for number in range(10_000))
     assert len(content) == len(before) + 11
 
 

@@ -276,8 +276,9 @@ def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted])
     set_controller(sim, host, updates=updates)
     request = outcome.request
     if request.operation in _STOP_PARAMETER_SOURCES and not operation_history.is_failure(outcome):
-        stop_parameters = {**controller.stop_parameters, (node, request.resource): request.parameters}
-        set_controller(sim, host, stop_parameters=stop_parameters)
+        key = node, request.resource
+        if controller.stop_parameters.get(key) != request.parameters:
+            set_controller(sim, host, stop_parameters={**controller.stop_parameters, key: request.parameters})
     _log_result(sim, host, node, outcome, updates)
     _record_result(sim, node, outcome)
     if (delay_ms := get_delivery_delay(sim, host)) or is_frozen(sim, host, "corosync", "based"):
