@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from math import inf
 from typing import Any
 
 from hasim.core.cib import CibError, Unsupported
@@ -17,6 +18,7 @@ from hasim.util.execution_budget import WorkLimitExceeded, limit_work
 
 _MASKING_REPLAYS = 3
 """The work that masking may take beyond `FREE_STEPS`, as a multiple of the session's own."""
+_RECENT_INPUTS = 50
 
 
 class ReplayError(SessionError):
@@ -46,31 +48,61 @@ def dumps(session: Replay) -> str:
     return format_session_file(session.replay.header, (step.input for step in session.history))
 
 
+class SessionLoader[ReplayT: Replay]:
+    """The replay of a session file in a new instance of `cls`, which can stop between two inputs and go on later."""
+
+    def __init__(self, cls: type[ReplayT], text: str) -> None:
+        header, self._rows = parse_session_file(text)
+        self.total = len(self._rows)
+        self.done = 0
+        if not SessionSize().allows(self.total):
+            raise SessionSizeError(f"the session is too large to simulate: it has more than {MAX_INPUTS:,} inputs")
+        try:
+            self.session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
+        except SessionError, Unsupported:
+            raise
+        except (ValueError, CibError) as error:
+            raise SessionError(str(error)) from error
+
+    @property
+    def spent_steps(self) -> float:
+        """The work so far."""
+        return self.session._size.steps
+
+    def advance(self, steps: float = inf, progress: Callable[[int, int], None] | None = None) -> None:
+        """Replay inputs until none is left or they have cost `steps` of work. Raises ReplayError."""
+        session = self.session
+        limit = self.spent_steps + steps
+        too_large = "the session is too large to simulate beyond this line"
+        while self.done < self.total and self.spent_steps < limit:
+            line_number, data = self._rows[self.done]
+            try:
+                session.apply(data)
+            except SessionError as error:
+                reason = too_large if isinstance(error, SessionSizeError) else error
+                raise ReplayError(f"line {line_number}: {reason}", session) from None
+            self.done += 1
+            if not session._size.allows(self.total):  # Some later input would be refused.
+                raise ReplayError(f"line {line_number}: {too_large}", session)
+            if progress is not None:
+                progress(self.done, self.total)
+
+    def estimate_remaining_steps(self) -> float:
+        """Return the work that is left if the remaining inputs cost as much as the latest ones."""
+        recent = self.session.history[-_RECENT_INPUTS - 1 :]
+        if len(recent) < 2:
+            return self.spent_steps * (self.total - self.done)
+        steps_per_input = (self.spent_steps - recent[0]._size.steps) / (len(recent) - 1)
+        return steps_per_input * (self.total - self.done)
+
+
 def loads[ReplayT: Replay](
     cls: type[ReplayT], text: str, progress: Callable[[int, int], None] | None = None
 ) -> ReplayT:
     """Replay the text of a session file in a new instance of `cls`; see `hasim.Session.loads`."""
-    header, rows = parse_session_file(text)
-    if not SessionSize().allows(len(rows)):
-        raise SessionSizeError(f"the session is too large to simulate: it has more than {MAX_INPUTS:,} inputs")
-    try:
-        session = cls._from_header({name: value for name, value in header.items() if name != AUTOSAVE_KEY})
-    except SessionError, Unsupported:
-        raise
-    except (ValueError, CibError) as error:
-        raise SessionError(str(error)) from error
-    too_large = "the session is too large to simulate beyond this line"
-    for count, (line_number, data) in enumerate(rows, 1):
-        try:
-            session.apply(data)
-        except SessionError as error:
-            reason = too_large if isinstance(error, SessionSizeError) else error
-            raise ReplayError(f"line {line_number}: {reason}", session) from None
-        if not session._size.allows(len(rows)):  # Some later input would be refused.
-            raise ReplayError(f"line {line_number}: {too_large}", session)
-        if progress is not None:
-            progress(count, len(rows))
-    return session
+    loader = SessionLoader(cls, text)
+    loader.advance(progress=progress)
+    return loader.session
 
 
 def mask_secrets[ReplayT: Replay](session: ReplayT) -> ReplayT:

@@ -19,7 +19,7 @@ from hasim.lab.dock import DOCK
 from hasim.lab.lesson.downtime_panel import DowntimePanel
 from hasim.lab.lesson.settings_form import SettingsForm
 from hasim.lab.model.user_actions import StepOutcome
-from hasim.lab.panels.save_open import replay_session_file
+from hasim.lab.panels.session_opener import SessionOpener
 from hasim.lab.widgets.base import ALERT_STYLE, add_classes, create_button
 from hasim.lab.widgets.cluster_builder import ClusterBuilder, create_row
 from hasim.lab.widgets.static_copy import StaticCopy
@@ -283,18 +283,28 @@ def _list_node_commands(before: Sequence[str], after: Sequence[str], tools: str)
 
 
 def _open_shared(source: str, lang: str) -> Playground:
-    """Open a share link or a session file in a playground, and show any problems of its replay."""
+    """Open a share link or a session file in a playground. If its replay pauses, offer to continue."""
+
+    def show_rest(session: Session, notes: list[str]) -> None:
+        if len(session.history) > shown_count:  # Otherwise, the user keeps what the Board has.
+            playground.board.controller.open(session, note="\n".join(notes))
+
     try:
         text = decode_link(source) if is_link(source) else read_text(source, cut=True)
-        session, problems = replay_session_file(text, lang)
+        opener = SessionOpener(text, lang, show_rest)
+        opener.replay()
     except (OSError, ValueError, CibError) as error:
         # IPython shows this error without a traceback.
         raise UsageError(translate("playground.unreadable", lang, error=error)) from error
+    session, shown_count = opener.loader.session, opener.loader.done
     if not is_link(source):
         session._restrict_mode(read_allowed_mode([source]))
-    playground = Playground("web", environment={}, lang=lang, shared=session)
-    if problems:
-        message = escape(" ".join(problems))
+    playground = Playground("web", environment={}, lang=lang, shared=session.fork() if opener.is_paused else session)
+    if opener.is_paused:
+        if len(playground.board.session.history) <= shown_count:  # Saved work may have gone further.
+            playground.widget.children = (opener.widget, *playground.widget.children)
+    elif notes := opener.list_notes():
+        message = escape(" ".join(notes))
         playground.builder.message.value = f'<div role="alert" style="{ALERT_STYLE}">{message}</div>'
     return playground
 

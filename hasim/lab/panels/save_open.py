@@ -12,35 +12,18 @@ from hasim.course.lessons.compiled import Edition
 from hasim.course.lessons.shared_session import build_session_url
 from hasim.export.report import PredictionRow, render_report
 from hasim.i18n import join_sentences, translate
-from hasim.lab.model.autosave import ProgressCallback, describe_replay_mismatch
+from hasim.lab.model.autosave import ProgressCallback
 from hasim.lab.model.controller import BoardController
 from hasim.lab.notebook import PAGE
+from hasim.lab.panels.session_opener import SessionOpener
 from hasim.lab.widgets.base import PANEL_STYLE, add_classes, create_button, create_upload
 from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
-from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import LinkError
-from hasim.replay.log.size import MAX_FILE_BYTES
-from hasim.session import ReplayError, Session, SessionError
+from hasim.session import Session, SessionError
 from hasim.util.decoding import UnknownEncodingError, decode_bytes
 
 LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
-
-
-def replay_session_file(text: str, lang: str, progress: ProgressCallback | None = None) -> tuple[Session, list[str]]:
-    """Replay as much of a file as possible, and list what went wrong. Raise ValueError or CibError if nothing works."""
-    if len(text) > MAX_FILE_BYTES:
-        raise SessionError(translate("save.too_large", lang, most=MAX_FILE_BYTES // 2**20))
-    complete = drop_partial_line(text) or text
-    problems = [translate("save.opened.truncated", lang)] if complete != text else []
-    try:
-        session = Session.loads(complete.strip(), progress)
-    except ReplayError as error:
-        session = error.partial_session
-        if not session.history:
-            raise
-        problems.append(translate("save.opened.partial", lang, count=len(session.history), error=error))
-    return session, [*problems, *describe_replay_mismatch(session, lang)]
 
 
 def _locate_service() -> tuple[str, str]:
@@ -74,7 +57,9 @@ class SaveOpenPanel:
         save_row = widgets.HBox([self._file, link_button, report_button, self._report])
         open_row = widgets.HBox([self._upload])
         self._location = widgets.HTML()
-        self.widget = widgets.VBox([self._location, save_row, self._link, self._hint, open_row, self._note])
+        self._opening = widgets.VBox()
+        rows = self._location, save_row, self._link, self._hint, open_row, self._opening, self._note
+        self.widget = widgets.VBox(rows)
 
     def refresh(self) -> None:
         """Offer the current session for download, and hide any link or report generated from an earlier state."""
@@ -157,14 +142,24 @@ class SaveOpenPanel:
 
     def _open(self, text: str, legacy_encoding: str = "") -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
+
+        def show_session(session: Session, notes: list[str]) -> None:
+            if legacy_encoding:
+                notes = [translate("save.encoding", self._lang, encoding=legacy_encoding), *notes]
+            self._opening.children = ()
+            self._controller.open(session, note="\n".join(notes))
+
+        self._note.value = ""
         try:
-            session, problems = replay_session_file(text, self._lang, self._create_progress_callback("save.opening"))
+            opener = SessionOpener(text, self._lang, show_session)
+            self._opening.children = (opener.widget,)
+            opener.replay()
         except (ValueError, CibError) as error:
             self._show_error(str(error))
         else:
-            if legacy_encoding:
-                problems = [translate("save.encoding", self._lang, encoding=legacy_encoding), *problems]
-            self._controller.open(session, note="\n".join(problems))
+            if not opener.is_paused:
+                opener.open()
 
     def _show_error(self, reason: str) -> None:
+        self._opening.children = ()
         self._note.value = self._render_message(translate("save.unreadable", self._lang, error=reason), "alert")

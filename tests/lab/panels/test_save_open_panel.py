@@ -14,7 +14,7 @@ from hasim.course.questions.question import ClusterQuestion
 from hasim.i18n import LANGUAGES, translate
 from hasim.lab import Board, import_cluster, kernel, open_playground
 from hasim.lab.notebook import PAGE
-from hasim.lab.panels.save_open import replay_session_file
+from hasim.lab.panels import session_opener
 from hasim.replay.files.share_link import decode_link
 from hasim.session import Session
 from tests.lab.board_inspection import get_items
@@ -223,9 +223,53 @@ def test_import_cluster_has_no_board_without_live_configuration(tmp_path: Path) 
         import_cluster(tmp_path / "missing.xml", lang="en")
 
 
-def test_file_with_a_torn_last_line_opens_with_a_note() -> None:
+def dump_waits(count: int) -> str:
     session = Session("bare")
-    session.wait(5)
-    session.wait(10)
-    opened, problems = replay_session_file(session.dumps()[:-10], "en")
-    assert (opened.time, problems) == (5, ["(the file's last line is truncated and was skipped)"])
+    for _ in range(count):
+        session.wait(5)
+    return session.dumps()
+
+
+def test_file_with_a_torn_last_line_opens_with_a_note() -> None:
+    opener = session_opener.SessionOpener(dump_waits(2)[:-10], "en", print)
+    opener.replay()
+    assert opener.loader.session.time == 5
+    assert opener.list_notes() == ["(the file's last line is truncated and was skipped)"]
+
+
+@pytest.mark.parametrize(("button", "steps"), [(0, 10), (1, 1)], ids=["rest", "loaded"])
+def test_long_upload_waits_for_a_choice(board: Board, monkeypatch: pytest.MonkeyPatch, button: int, steps: int) -> None:
+    monkeypatch.setattr(session_opener, "PAUSE_STEPS", 1)
+    panel = open_panel(board, "save")
+    panel._on_upload(dump_waits(10).encode())
+    status, buttons = panel._opening.children[0].children
+    assert translate("save.paused", board.lang, done=1, all=10, minutes=1) in status.value
+    assert board.session.replay.scenario == "tutorial"
+    buttons.children[button].click()
+    assert (board.session.replay.scenario, len(board.session.history)) == ("bare", steps)
+
+
+@pytest.mark.parametrize(("button", "steps"), [(0, 10), (1, 1)], ids=["rest", "loaded"])
+def test_long_file_in_the_playground_offers_the_rest(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, button: int, steps: int
+) -> None:
+    monkeypatch.setattr(session_opener, "PAUSE_STEPS", 1)
+    path = tmp_path / "long.jsonl"
+    path.write_text(dump_waits(10))
+    playground = open_playground(session=path)
+    assert len(playground.board.session.history) == 1
+    _, buttons = playground.widget.children[0].children
+    buttons.children[button].click()
+    assert (len(playground.board.session.history), buttons.layout.display) == (steps, "none")
+
+
+def test_replay_pauses_again_if_the_rest_costs_far_more(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(session_opener, "PAUSE_STEPS", 1)
+    costly = '{"at": "node1", "run": "seq 5000 | sort | wc -l"}\n'
+    opened: list[Session] = []
+    opener = session_opener.SessionOpener(dump_waits(3) + costly * 5, "en", lambda session, _: opened.append(session))
+    opener.replay()
+    first_estimate = opener.loader.estimate_remaining_steps()
+    opener._resume()
+    assert (opener.is_paused, opened) == (True, [])
+    assert opener.loader.estimate_remaining_steps() > first_estimate
