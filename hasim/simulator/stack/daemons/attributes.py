@@ -75,7 +75,7 @@ def update(
     """Set an attribute of ``host`` through the daemon on ``node``, or delete it if the value is None.
 
     ``delay`` (ms) applies if the attribute is new or ``set_delay`` is true. If only the delay changes, the values are
-    written immediately. ``cause`` is the reason recorded in the event history when a fail count is deleted.
+    written immediately. ``cause`` is recorded for a fail count; the default stands for a user's change.
 
     The daemon sends the change to all members, including itself. If the ring has lost its token, the change is
     delivered to the remaining members once a new ring forms.
@@ -215,18 +215,25 @@ def _read_from_cib(states: list[Element], name: str) -> dict[str, str | None]:
     return values
 
 
-def _record_changes(
-    sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], deletion_cause: str
-) -> None:
+def _record_changes(sim: Simulation, node: str, name: str, changes: Mapping[str, str | None], cause: str) -> None:
     """Add changed attributes to the event records, except for the times of last failures."""
     failure = parse_name(name)
     if failure and failure.is_count:
         for host, text in changes.items():
-            record_fail_count(sim, node, host, failure.resource, "failure" if text is not None else deletion_cause)
+            record_fail_count(sim, node, host, failure.resource, _classify_count(text, cause))
     elif failure is None:
         for host, text in changes.items():
             message = f"attribute {name} of {host} " + ("was deleted" if text is None else f"is now {text}")
             sim.record(AttributeRecord(sim.time, host, message, name=name, value=text))
+
+
+def _classify_count(text: str | None, cause: str) -> str:
+    """Return why a fail count has its new value. A user who sets it to 0 clears it, as a deletion does."""
+    if text is None:
+        return cause
+    if cause == "cleanup":
+        return "cleanup" if text == "0" else "set"
+    return "failure"
 
 
 def record_fail_count(sim: Simulation, node: str, host: str, resource: str, cause: str) -> None:

@@ -207,7 +207,7 @@ class ProgramRecorder:
             return
 
         sim = self._sim
-        run = self._create_run(node, words)
+        run = replace(self._create_run(node, words), old_cib=get_node_cib(sim, node))
         if parent:
             run = replace(run, redirection=parent.run.redirection, is_piped=parent.run.is_piped)
             parent.has_children = True
@@ -246,6 +246,7 @@ class ProgramRecorder:
         run = replace(
             current.run,
             end=self._sim.time / 1000,
+            new_cib=get_node_cib(self._sim, current.run.node),
             status=current.status,
             errors="".join(current.errors),
             refusal=refusal,

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 
-from hasim.core.cib import Dialect
+from hasim.core.cib import Cib, Dialect
 from hasim.simulator.linux.program_notes import CrmSubcommand, Refusal, SentSignal, SimulatedCib
 from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.tools.subcommands import ResolvedCommand, resolve_command
@@ -45,6 +45,8 @@ class ProgramRun:
         Whether its machine went down under it, which may be what it was meant to do.
     has_intervened : bool
         Whether it changed anything other than logs and the shell's own state.
+    old_cib, new_cib : Cib or None
+        The live CIB of its node when it began and when it ended.
     is_early : bool
         Whether the cluster was still reacting to something when it began.
     signals : tuple of SentSignal
@@ -79,6 +81,8 @@ class ProgramRun:
     refused_names: tuple[str, ...] = ()
     is_connection_lost: bool = False
     has_intervened: bool = False
+    old_cib: Cib | None = field(default=None, compare=False)
+    new_cib: Cib | None = field(default=None, compare=False)
     is_early: bool = False
     signals: tuple[SentSignal, ...] = ()
     victims: tuple[tuple[str, str], ...] = ()
