@@ -14,6 +14,8 @@ from typing import Any, Final
 from hasim.core.cib import Cib, CibError, Dialect, Unsupported
 from hasim.core.cib.dialect import infer_dialect
 from hasim.core.cib.ids import find_invalid_ids
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.schema.structure import has_removed_options
 from hasim.core.cib.secrets import mask_cib, mask_text
 from hasim.core.cib.xml import COMMENT
 from hasim.i18n import translate
@@ -50,6 +52,7 @@ from hasim.replay.replay import Replay
 from hasim.replay.scenarios.header_validation import MAX_NODES, NON_MEMBER_TYPES, list_members
 from hasim.replay.scenarios.sbd import validate_sbd_variables
 from hasim.replay.scenarios.site_network import is_host_name
+from hasim.simulator.stack.daemons.cibstore import SCHEMAS
 from hasim.simulator.stack.daemons.election import put_property
 from hasim.simulator.stack.primitive_lookup import list_primitives
 from hasim.simulator.tools.crm.language.formatter.configuration import format_configuration
@@ -489,6 +492,9 @@ def _validate_config(config_format: ConfigFormat, cib: Cib, notes: list[ImportNo
     sanitized = None if bare and not secrets else cib
     dialect = infer_dialect(cib)
     notes.append(ImportNote("dialect", "cib", fields={"dialect": dialect}))
+    if dialect is Dialect.V1_1 and not has_legacy_schema(cib) and has_removed_options(cib.configuration):
+        # Text names no schema, and only that of its own release gives default-resource-stickiness an effect.
+        cib = cib.with_root_attributes({"validate-with": SCHEMAS[dialect]})
     static = [*iter_static_notes(cib), *_check_limits(cib)]
     mode = ImportMode.STATIC if static else ImportMode.LIVE
     if static:
