@@ -52,10 +52,11 @@ class Comparison[ReplayT: Replay]:
     outcomes : tuple of str
         One line for the original and one for the alternative, with the same fields in the same order.
     explanation : str
-        The services that end down or on too many nodes in both sessions; up to three facts that differ, each with its
-        value in both; and a reason. The facts are, in this order: how the service ends, its time on too many nodes,
-        its takeovers without fencing, the fencings, the actions that were not possible, its time down, and its final
-        nodes. The text has at most 50 English words, and names every service that ends down or on too many nodes. It
+        The services that end down or on too many nodes in both sessions; a fault that hit nothing in one of them; up to
+        three facts that differ, each with its value in both; and a reason, if one is known. The facts are, in this
+        order: how the service ends, its time on too many nodes, its takeovers without fencing, the fencings, the
+        actions that were not possible, its time down, and its final nodes. If none differs, a fail count that does is
+        given. The text has at most 50 English words, and names every service that ends down or on too many nodes. It
         says "No difference" only if no failure was skipped, the same nodes are fenced, and every resource ends on the
         same nodes after the same downtime and time on too many nodes, to within half a second.
     skips_failures : bool
@@ -65,8 +66,8 @@ class Comparison[ReplayT: Replay]:
         Whether ``no-quorum-policy=ignore`` defeats added nodes: with ``stop``, the resource ends up running, with less
         duplication or fewer fenced nodes. The explanation then gives that as its reason.
     notes : tuple of str
-        A sentence for each reason why actions were no longer possible, each command that would have undone a change,
-        and the side of a network partition that added nodes joined.
+        A sentence for each further fault that hit nothing, each reason why actions were no longer possible, each
+        command that would have undone a change, and the side of a network partition that added nodes joined.
     action_times : tuple of tuple of float
         For each action, its time in the original and in the alternative, in simulated seconds.
 
@@ -102,7 +103,7 @@ class Comparison[ReplayT: Replay]:
         quorum_advice = writer.advise_quorum(quorum_trial) if quorum_trial else []
         self.needs_quorum = bool(quorum_advice)
         self.explanation = writer.explain(quorum_advice)
-        self.notes = tuple(comparison.list_notes(builder, lang))
+        self.notes = tuple(writer.list_notes())
         self.action_times = tuple((each.original.time / 1000, each.alternative.time / 1000) for each in builder.actions)
 
     @property

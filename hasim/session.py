@@ -1323,6 +1323,7 @@ class Session(Replay):
 
             - "failure": an operation failed.
             - "cleanup" or "expired": it was cleared by a user or by ``failure-timeout``.
+            - "set": a user set it to a value other than 0.
             - "deleted" or "reconfigured": it was cleared because the resource was deleted or its parameters changed.
             - "lost": the node left the cluster or was fenced, which erases its transient attributes.
             - "initial": it was part of the starting state, such as an imported status.
@@ -1621,10 +1622,11 @@ class Session(Replay):
         """Repeat everything that was done to this cluster with other settings, and compare the results.
 
         The settings are in force from the start, or from the creation of the resource, even if a later command changes
-        them. Calls and clicks are repeated as if you had made them on the other cluster, and typed commands as they
-        were typed. A kill hits the resource wherever it then runs. Waits keep their length. Where this session
-        waited for recovery, so does the alternative, and the next action follows after the same pause. An action that
-        is no longer possible takes as long as it and the cluster's reaction did. This session is not changed.
+        them. Fencing brings a device and its package, and a setting that is not in force at a fault is an error. Calls
+        and clicks are repeated as if you had made them on the other cluster, and typed commands as they were typed. A
+        kill hits the resource wherever it then runs. Waits keep their length. Where this session waited for recovery,
+        so does the alternative, and the next action follows after the same pause. An action that is no longer possible
+        takes as long as it and the cluster's reaction did. This session is not changed.
         Failures from before your first action, such as those that a lesson has prepared, are not repeated or compared.
 
         Both runs are observed for the same time after the last action, until both have come to rest. If both are down,

@@ -18,24 +18,24 @@ from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.setting_changes import COMMAND, SettingChange, get_alternative_settings
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.timeline import Timeline, sum_periods
-from hasim.replay.history.timeline_steps import TimelineStep
-from hasim.replay.log.verbs import format_verb
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.views import difference_reasons as reasons
 from hasim.views.differences import (
     TOLERANCE_SECONDS,
+    CountDifference,
     Fact,
     ServiceOutcome,
     choose_service,
+    compare_fail_counts,
     compare_phases,
     find_longest_interval,
     list_differences,
     summarize_services,
 )
 from hasim.views.labels import join_with_commas
+from hasim.views.missed_actions import RUN_NAMES, describe_misses, name_step
 from hasim.views.timeline_series import choose_resource, list_with_clients
 
 _MAX_FACTS: Final = 3
@@ -45,7 +45,6 @@ _COUNTED_FACTS: Final = ("unfenced_takeovers", "fencings", "skipped")
 _MAX_COMMAND_CHARACTERS: Final = 60
 _MIN_PHASE_SHARE: Final = 0.25
 """The least share of a difference in downtime that a phase needs to explain it."""
-_RUN_NAMES: Final = ("original", "changed")
 ENFORCE_QUORUM: Final = SettingChange("no_quorum_policy", "stop")
 """The change that is tried if a cluster with more nodes ignores the loss of quorum."""
 
@@ -94,7 +93,7 @@ def create_quorum_trial[ReplayT: Replay](builder: AlternativeBuilder[ReplayT]) -
     return AlternativeBuilder(builder.original, [*others, ENFORCE_QUORUM], logs=False)
 
 
-def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
+def _list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     """Return a sentence for each way in which the alternative does not simply repeat what the user did."""
     notes = []
     added = builder.added_nodes
@@ -111,24 +110,15 @@ def list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
         skipped_by_reason[reason].append(action)
     for reason, skipped in skipped_by_reason.items():
         if len(skipped) == 1:
-            name = _name_step(skipped[0], actions, lang)
+            name = name_step(skipped[0], actions, lang)
             notes.append(translate("what_if.skipped", lang, action=name, reason=reason))
         else:
-            names = format_list(list(dict.fromkeys(_name_step(action, (), lang) for action in skipped)), lang)
+            names = format_list(list(dict.fromkeys(name_step(action, (), lang) for action in skipped)), lang)
             notes.append(translate("what_if.skipped.several", lang, number=len(skipped), actions=names, reason=reason))
     # Hardware failures are replayed only on the original nodes, which favors a larger cluster.
     if added and any(each.action.verb == "broken" for each in builder.actions):
         notes.append(translate("what_if.added_nodes_never_fail", lang))
     return notes
-
-
-def _name_step[StepT: (HistoryAction, TimelineStep)](step: StepT, steps: Sequence[StepT], lang: str) -> str:
-    """Return the name of an action or a step, with its number if `steps` has several like it."""
-    label = " ".join([format_verb(step.verb, lang), *step.targets])
-    same = [other for other in steps if other.verb == step.verb and other.targets == step.targets]
-    if len(same) > 1 and step in same:
-        return translate("what_if.action.numbered", lang, action=label, number=same.index(step) + 1)
-    return translate("what_if.action.single", lang, action=label)
 
 
 class _Finding(NamedTuple):
@@ -146,8 +136,9 @@ class _Finding(NamedTuple):
 class ComparisonWriter:
     """Describes the results of a finished `AlternativeBuilder` in sentences.
 
-    Every explanation has one form: the outages in which both runs end; the first facts that differ, each with its
-    value in both runs; the other services that do not end up running; and a reason.
+    Every explanation has one form: the outages in which both runs end; an action that hit nothing in one of them; the
+    first facts that differ, each with its value in both runs; the other services that do not end up running; and
+    a reason.
 
     Attributes
     ----------
@@ -177,6 +168,11 @@ class ComparisonWriter:
         self.primitive = self._choose_primitive(preferred)
         self.before, self.after = self._outcomes[self.resource]
         self._facts = list_differences(self.before, self.after)
+        count = compare_fail_counts(self._original_timeline, self._alternative_timeline, self._members)
+        self._count = None if self._facts else count
+        self._misses = describe_misses(
+            builder, self._members, (self.before, self.after), self._name_service(self.resource), lang
+        )
 
     def _choose_preferred(self) -> str:
         """Return the primitive that the question is most likely about.
@@ -219,6 +215,10 @@ class ComparisonWriter:
         """Return the name that a service has in the plot, where a clone has that of its only primitive."""
         members = self._original_timeline.list_members(service)
         return members[0] if len(members) == 1 else service
+
+    def list_notes(self) -> list[str]:
+        """Return a sentence for each way in which the runs differ in what was done, unless the explanation has it."""
+        return [*self._misses[1:], *_list_notes(self._builder, self._lang)]
 
     # The headings
 
@@ -272,6 +272,8 @@ class ComparisonWriter:
         branches = branches or find_divergence(self._runs, builder.actions, self._members)
         findings = self._list_findings(branches) if branches else []
         findings += filter(None, [self._explain_downtime()])
+        if self._count:  # Why the resource runs where it does in both runs says nothing about its fail count.
+            findings = [each for each in findings if each.is_decision or self._is_about_change(each.reason)]
         leads = self.describe_facts(is_chance=not branches and self._is_chance())
 
         def fits(*sentences: str) -> bool:
@@ -291,6 +293,8 @@ class ComparisonWriter:
             wordings = self._list_wordings(max(findings, key=rank))
             for finding in filter(lambda each: each.is_decision, findings):  # If no reason fits, the event may.
                 events += [self._tell(finding, ""), self._tell(finding._replace(step=None), "")]
+        elif self._count:
+            wordings = [self._explain_count(self._count)]
         else:
             wordings = [self._explain_same_decisions()]
         # Facts give way to the reason, because the headings have the figures too.
@@ -306,14 +310,18 @@ class ComparisonWriter:
         """Return the ways to give the facts that differ and the services that do not end up running, longest first."""
         opening, alike, closing = self._describe_endings()
         if not self._facts:
-            return [self._join([*opening, self._describe_sameness(), *closing])]
+            return [self._join([*opening, self._describe_sameness(), *self._contrast_counts(), *closing])]
         clauses = self._contrast_facts(alike)
         texts = []
-        for count in range(len(clauses), 0, -1):
+        # A recovery that is faster without fencing must not be told without its risk.
+        risks = [index for index, fact in enumerate(self._facts[:_MAX_FACTS]) if fact == "unfenced_takeovers"]
+        is_gain = self.after.unfenced_takeovers > self.before.unfenced_takeovers and self.after.is_healthy
+        fewest = risks[0] + 1 if risks and is_gain and self._facts[0] == "ending" else 1
+        for count in range(len(clauses), fewest - 1, -1):
             key = "differs.chance" if is_chance and self._facts == ["down"] else f"differs.{count}"
             fields = dict(zip(("first", "second", "third"), clauses, strict=False))
             text = self._join([*opening, self._translate(key, **fields), *closing])
-            if count < _MAX_FACTS or count_words(text, self._lang) <= _MAX_FACTS_WORDS:
+            if count < _MAX_FACTS or count == fewest or count_words(text, self._lang) <= _MAX_FACTS_WORDS:
                 texts.append(text)
         return texts
 
@@ -329,7 +337,7 @@ class ComparisonWriter:
             before, after = (self._translate(f"ending.{ending}", risk=self._risk) for ending in (old, new))
             resources = format_list(names, self._lang)
             sentences.append(self._translate(key, count=len(names), resources=resources, before=before, after=after))
-        return opening, alike, closing
+        return opening + self._misses[:1], alike, closing
 
     def _join(self, sentences: Sequence[str]) -> str:
         """Join sentences, and keep only their first mention of the risk to data."""
@@ -358,6 +366,16 @@ class ComparisonWriter:
             # A pronoun is clear only after a clause about this service alone.
             subject_key = "fact.subject" if fact in _COUNTED_FACTS or len(names) > 1 else "fact.subject.again"
         return clauses
+
+    def _contrast_counts(self) -> list[str]:
+        """Return the sentence about a fail count that differs although the services do not, if there is one."""
+        if not self._count:
+            return []
+        kind, resource, node, *values = self._count
+        before, after = (
+            format_duration(each, self._lang) if kind == "expiry" else format_score(int(each)) for each in values
+        )
+        return [self._translate(f"count.{kind}", resource=resource, node=node, before=before, after=after)]
 
     def _format_fact(self, fact: Fact, outcome: ServiceOutcome, other: ServiceOutcome) -> str:
         """Return the value of a fact in one run, precisely enough to tell it from that in the `other`."""
@@ -412,7 +430,7 @@ class ComparisonWriter:
                 steps = branch.session.replay.timeline().steps
                 seconds = branch.decision.event.time / 1000
                 earlier = [step for step in steps if step.time <= seconds and step.verb != "wait"]
-                return _name_step(earlier[-1], steps, self._lang) if earlier else ""
+                return name_step(earlier[-1], steps, self._lang) if earlier else ""
         return ""
 
     def _list_findings(self, branches: tuple[Branch, Branch]) -> list[_Finding]:
@@ -464,7 +482,7 @@ class ComparisonWriter:
         text = self._translate("why.event", event=event, reason=reason) if event and reason else reason
         text = text or event + translate("sentence.end", self._lang)
         suffix = {None: "", "": ".start"}.get(finding.step, ".after")
-        return self._translate(f"why.{_RUN_NAMES[finding.side]}{suffix}", step=finding.step, text=text)
+        return self._translate(f"why.{RUN_NAMES[finding.side]}{suffix}", step=finding.step, text=text)
 
     def _list_wordings(self, finding: _Finding) -> list[str]:
         """Return the ways to tell a finding with its reason, from long to short.
@@ -481,6 +499,21 @@ class ComparisonWriter:
         word = text.partition(" ")[0]
         is_name = word in ("Corosync", "Pacemaker", *self._runs[0].nodes, *self._original_timeline.resources)
         return text if is_name or not word.istitle() else text[0].lower() + text[1:]
+
+    def _explain_count(self, count: CountDifference) -> str:
+        """Say that a fail count has expired only in the run in which it is lower, or return "" if that is not so."""
+        expired = [
+            any(
+                (row.resource, row.node, row.cause) == (count.resource, count.node, "expired")
+                for row in each.fail_counts
+            )
+            for each in self._timelines
+        ]
+        side = int(count.after < count.before)
+        if not expired[side] or expired[1 - side]:
+            return ""
+        text = self._translate("why.had_expired", resource=count.resource, nodes=count.node)
+        return text if side else self._translate("why.original", text=self._continue_sentence(text))
 
     def _explain_same_decisions(self) -> str:
         """Say why the changes have altered no decision, or else what keeps the resource down."""

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import takewhile
+from math import inf
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
 from hasim.core.settings import list_topic
 from hasim.explain.answer import AnswerBuilder
 from hasim.explain.explanation import Explanation, Reaction
+from hasim.explain.live.deciders import RELEASES
 from hasim.explain.live.history import describe_fencing_reason
 from hasim.explain.live.plan_verification import PLANS
 from hasim.explain.live.reactions import ReactionExplainer, add_reaction
@@ -26,9 +28,12 @@ from hasim.replay.replay import Replay
 from hasim.simulator.stack.status.cluster_status import find_running
 from hasim.simulator.stack.status.records import FenceRequestRecord, OperationRecord
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
+from hasim.views.differences import find_longest_interval
 
 FAILURE_SETTINGS: Final = list_topic("failures")
 """The settings that are about the failures of resources."""
+_UNPLANNED_STATES: Final = ("off", "unclean", "unfenced", "fenced", "split")
+"""The states of a lost node that a planned stop or reboot does not cause."""
 _JOIN_SECONDS: Final = 10
 """A node that has just booted has no quorum for up to this long, until it meets the others."""
 
@@ -69,7 +74,10 @@ def explain_state(session: Replay, resource: str, lang: str, *, is_past: bool = 
     elif not is_past and len(session.running().get(resource, ())) == 1:
         clauses = explainer.list_reasons_to_stay(explanation)
     else:  # It runs twice, or the question is about the past, so explain the decision that started it.
-        return _get_reason(add_reaction(explanation, episodes, session.world).reaction)
+        reaction = add_reaction(explanation, episodes, session.world).reaction
+        if reaction and any(trigger.kind in RELEASES for trigger in reaction.triggers):
+            return Reason()  # Its reason begins with "That removed", which needs the event before it.
+        return _get_reason(reaction)
     settings = tuple(clause.setting for clause in clauses)
     return Reason(explainer.format_sentence(clauses), explainer.format_sentence(clauses, brief=True), settings)
 
@@ -125,14 +133,7 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     episode = branch.decision.episode
     match event:
         case Outcome():
-            explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
-            text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
-            reason = _get_reason(explainer.explain_outcome(episode, event))
-            if event.kind == "stopped" and not (past := _rewind(branch)).running().get(event.resource):
-                reason = explain_state(past, event.resource, lang)  # It matters more why no other node took over.
-            elif event.kind == "stopped" and "no-quorum-policy" in reason.settings and _differ_in_policy(branch, other):
-                reason = Reason(_describe_policy(past, lang), settings=reason.settings)  # Both runs have lost quorum.
-            return text, reason
+            return _explain_outcome(branch, other, episode, event, lang)
         case Fencing():
             text = translate("what_if.decision.fenced", lang, node=event.node)
             reason = _explain_fencing(session, episode, event, lang)
@@ -148,6 +149,21 @@ def explain_branch(branch: Branch, other: Branch, resource: str, lang: str) -> t
     if attempts > 1 and read_setting(branch.world, "start_failure_is_fatal").get("") is False:
         return text, Reason(translate("what_if.why.retries", lang), settings=("start-failure-is-fatal",))
     return text, Reason()
+
+
+def _explain_outcome(branch: Branch, other: Branch, episode: Episode, event: Outcome, lang: str) -> tuple[str, Reason]:
+    """Return what only one session did to a resource, and the reason."""
+    session = branch.session
+    explainer = ReactionExplainer(session.replay.timeline().episodes, session.world, lang)
+    text = translate(f"what_if.decision.{event.kind}", lang, resource=event.resource, node=event.node)
+    reason = _get_reason(explainer.explain_outcome(episode, event))
+    if event.kind == "stopped" and not (past := _rewind(branch)).running().get(event.resource):
+        reason = explain_state(past, event.resource, lang)  # It matters more why no other node took over.
+    elif event.kind == "stopped" and "no-quorum-policy" in reason.settings and _differ_in_policy(branch, other):
+        reason = Reason(_describe_policy(past, lang), settings=reason.settings)  # Both runs have lost quorum.
+    elif "stonith-enabled" in reason.settings and read_setting(branch.world, "fencing").get("") is False:
+        reason = reason._replace(brief=translate("what_if.why.no_wait", lang))  # Quorum is the same in both.
+    return text, reason
 
 
 def _differ_in_policy(branch: Branch, other: Branch) -> bool:
@@ -236,12 +252,36 @@ def describe_setting(
         case "fencing" if not timeline.fencings:
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
-            key = "what_if.why.no_failure.resource" if change.resource else "what_if.why.no_failure"
-            return translate(key, lang, resource=change.resource)
+            return _describe_unmonitored(timeline, concerned, lang) or _describe_no_failure(timeline, change, lang)
+        case "monitor_interval" if not find_longest_interval(timeline):
+            return _describe_unmonitored(timeline, concerned, lang)
         case "migration_threshold":
             return _describe_threshold(counts, change.value, lang)
         case "failure_timeout":
             return _describe_failure_timeout(change.value, counts, session.time, resource, lang, is_on_board)
+    return ""
+
+
+def _describe_no_failure(timeline: Timeline, change: SettingChange, lang: str) -> str:
+    """Say that no failure was detected and, if a node was lost, that this is none."""
+    if change.resource:
+        return translate("what_if.why.no_failure.resource", lang, resource=change.resource)
+    # Nodes also come and go while the cluster is being set up.
+    since = min((action.time for action in timeline.actions if action.is_fault), default=inf)
+    is_lost = any(row.state in _UNPLANNED_STATES and row.start >= since for row in timeline.node_states)
+    is_lost = is_lost or (since < inf and bool(list_inquorate(timeline)))
+    return translate("what_if.why.no_failure.lost" if is_lost else "what_if.why.no_failure", lang)
+
+
+def _describe_unmonitored(timeline: Timeline, primitives: Collection[str], lang: str) -> str:
+    """Say that one of the primitives was killed while its monitor was not running, or return "" if none was."""
+    for action in timeline.actions:
+        names = [name for name in action.unmonitored if name in primitives]
+        if names:
+            periods = (row for row in timeline.node_states if row.state == "maintenance")
+            is_in_maintenance = any(row.start <= action.time <= timeline.resolve_end(row.end) for row in periods)
+            key = "what_if.why.maintenance" if is_in_maintenance else "what_if.why.unmonitored"
+            return translate(key, lang, resource=names[0])
     return ""
 
 

@@ -1,16 +1,18 @@
-"""Measure the same facts about every service in two sessions, and list those that differ. Nothing ranks the runs."""
+"""Measure the same facts about every service in two sessions, and list those that differ."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
+from itertools import pairwise
 from typing import Final, Literal, NamedTuple
 
 from hasim.core.failcount import sum_fail_counts
 from hasim.core.settings import read_property
 from hasim.i18n.display import format_seconds, subtract_duplicated
 from hasim.replay.history.episodes import Outcome
-from hasim.replay.history.timeline import Timeline, sum_periods
+from hasim.replay.history.record_fields import strip_instance_number
+from hasim.replay.history.timeline import FailCountChange, Timeline, sum_periods
 from hasim.replay.replay import Replay
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
@@ -20,6 +22,8 @@ from hasim.views.timeline_series import PlacementSegment, StepSeries, build_plac
 
 TOLERANCE_SECONDS: Final = 0.5
 """Durations that differ by no more than this are the same."""
+_EXPIRY_TOLERANCE_SECONDS: Final = 2
+"""Pacemaker counts the age of a failure in whole seconds."""
 _MOVE_SECONDS: Final = 10.0
 """The difference in downtime that is as notable as ending up on another node."""
 
@@ -209,6 +213,50 @@ def choose_service(outcomes: Mapping[str, OutcomePair], timeline: Timeline, pref
     return max(outcomes, key=rank)
 
 
+class CountDifference(NamedTuple):
+    """A fail count that differs between two runs: its "final" or "highest" value, or the seconds until its "expiry"."""
+
+    kind: Literal["final", "highest", "expiry"]
+    resource: str
+    node: str
+    before: float
+    after: float
+
+
+def compare_fail_counts(first: Timeline, second: Timeline, preferred: Collection[str]) -> CountDifference | None:
+    """Return the most notable difference between the fail counts of two runs. The `preferred` primitives come first."""
+    rows: defaultdict[tuple[str, str], tuple[list[FailCountChange], ...]] = defaultdict(lambda: ([], []))
+    for side, timeline in enumerate((first, second)):
+        for row in timeline.fail_counts:
+            if row.resource in first.primitives and row.resource in second.primitives:
+                rows[row.resource, row.node][side].append(row)
+    pairs = sorted(rows, key=lambda pair: pair[0] not in preferred)
+    for kind in ("final", "highest", "expiry"):
+        for resource, node in pairs:
+            before, after = (_measure_count(kind, changes) for changes in rows[resource, node])
+            is_comparable = kind != "expiry" or (before and after)
+            if is_comparable and abs(after - before) > (_EXPIRY_TOLERANCE_SECONDS if kind == "expiry" else 0):
+                return CountDifference(kind, resource, node, before, after)
+    return None
+
+
+def _measure_count(kind: str, changes: Sequence[FailCountChange]) -> float:
+    """Return a value of `CountDifference` for the changes of one fail count, or 0 if there is none."""
+    if kind == "expiry":
+        return next((new.time - old.time for old, new in pairwise(changes) if new.cause == "expired"), 0)
+    counts = [0, *(row.fail_count for row in changes)]
+    return counts[-1] if kind == "final" else max(counts)
+
+
+def is_better(outcome: ServiceOutcome, other: ServiceOutcome) -> bool:
+    """Return whether one outcome looks better than the other in any respect."""
+    return (
+        (outcome.is_healthy and not other.is_healthy)
+        or outcome.duplicated < other.duplicated - TOLERANCE_SECONDS
+        or outcome.down < other.down - TOLERANCE_SECONDS
+    )
+
+
 def compare_phases(first: Timeline, second: Timeline, resource: str) -> dict[str, list[float]]:
     """Return the seconds that a resource's outages spent in each phase, in the first timeline and in the second.
 
@@ -220,7 +268,9 @@ def compare_phases(first: Timeline, second: Timeline, resource: str) -> dict[str
         for outage in timeline.select_outages([resource]):
             phases = timeline.split_outage(resource, outage.start, outage.end)
             seconds = phases.seconds
-            if is_same_interval and _get_interval(phases.detected_by):  # It is 0 unless a monitor found the failure.
+            if _was_unmonitored(timeline, phases.detected_by):  # The time until the monitor resumed is the user's.
+                seconds["waiting"] += seconds.pop("detection")
+            elif is_same_interval and _get_interval(phases.detected_by):  # It is 0 unless a monitor found the failure.
                 seconds["chance"] = seconds.pop("detection")
             for part, length in seconds.items():
                 seconds_by_phase[part][side] += length
@@ -232,6 +282,17 @@ def _get_interval(record: EventRecord | None) -> float:
     return record.interval / 1000 if isinstance(record, MonitorFailureRecord) and not record.status else 0
 
 
+def _was_unmonitored(timeline: Timeline, record: EventRecord | None) -> bool:
+    """Return whether a monitor found a kill that preceded its start, as after maintenance, whatever its interval."""
+    if not isinstance(record, MonitorFailureRecord):
+        return False
+    name = strip_instance_number(record.resource)
+    kills = [each for each in timeline.actions if each.is_kill and each.time <= record.time / 1000]
+    hits = [each for each in kills if any(name in timeline.list_members(target) for target in each.targets)]
+    return bool(hits) and name in hits[-1].unmonitored
+
+
 def find_longest_interval(timeline: Timeline) -> float:
-    """Return the longest interval in seconds of the monitors that found a failure, or 0 if none did."""
-    return max((_get_interval(record) for episode in timeline.episodes for record in episode.records), default=0)
+    """Return the longest interval in seconds of the running monitors that found a failure, or 0 if none did."""
+    records = (record for episode in timeline.episodes for record in episode.select(MonitorFailureRecord))
+    return max((_get_interval(record) for record in records if not _was_unmonitored(timeline, record)), default=0)

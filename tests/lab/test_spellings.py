@@ -5,7 +5,7 @@ from functools import cache
 
 import pytest
 
-from hasim import Session
+from hasim import Cluster, Session
 from hasim.lab import Board
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore")]
@@ -61,3 +61,110 @@ def test_spelling_has_the_same_story(plain: str, line: str) -> None:
 
 def test_signals_are_labeled_by_their_meaning() -> None:
     assert tell_story("pkill -19 httpd; pkill -18 httpd")["labels"] == ["freeze", "resume"]
+
+
+COUNT = "fail-count-httpd#monitor_10000"
+TOOLS = {
+    "kill": [
+        "pkill -9 httpd",
+        "killall -9 httpd",
+        "kill -9 $(pgrep httpd)",
+    ],
+    "manual-stop": [
+        "crm_resource --force-stop -r httpd",
+        "pcs resource debug-stop httpd",
+        "httpd -k stop",
+    ],
+    "cleanup": [
+        "crm resource cleanup httpd",
+        "crm resource cleanup httpd node1",
+        "pcs resource cleanup httpd",
+        "crm_resource --cleanup -r httpd",
+        "crm_resource -C",
+        "crm resource failcount httpd delete node1",
+        "crm_failcount -D -r httpd -N node1",
+        "crm resource failcount httpd set node1 0",
+        f"attrd_updater -n '{COUNT}' -U 0",
+        f"attrd_updater -n '{COUNT}' -D",
+        f"crm_attribute -t status -N node1 -n '{COUNT}' -v 0",
+        f"crm_attribute -l reboot -N node1 -n '{COUNT}' -D",
+    ],
+    "refresh": ["crm resource refresh httpd", "pcs resource refresh httpd", "crm_resource --refresh -r httpd"],
+    "set-failcount": [
+        "crm resource failcount httpd set node1 2",
+        f"attrd_updater -n '{COUNT}' -U 2",
+        f"crm_attribute -t status -N node1 -n '{COUNT}' -v 2",
+    ],
+    "move": [
+        "crm resource move web node2",
+        "crm resource migrate web node2",
+        "pcs resource move-with-constraint web node2",
+        "crm_resource --move -r web -N node2",
+        "echo 'resource move web node2' | crm",
+    ],
+    "ban": [
+        "crm resource ban web node1",
+        "pcs resource ban web node1",
+        "crm_resource --ban -r web -N node1",
+        "crm_resource -B -r web",
+        "crm_resource -M -r web",
+    ],
+    "stop": [
+        "crm resource stop web",
+        "crm resource meta web set target-role Stopped",
+        "pcs resource disable web",
+        "pcs resource meta web target-role=Stopped",
+        "crm_resource -r web --meta -p target-role -v Stopped",
+    ],
+}
+"""The ways to do each verb, on a cluster on which httpd has failed once."""
+CAUSES = {
+    "cleanup": "cleanup",
+    "refresh": "cleanup",
+    "set-failcount": "set",
+    "kill": "failure",
+    "manual-stop": "failure",
+}
+WAYS = [(verb, line) for verb, lines in TOOLS.items() for line in lines]
+
+
+@cache
+def fail_once() -> Session:
+    session = Session("tutorial")
+    session.kill("httpd")
+    return session
+
+
+@pytest.mark.parametrize(("verb", "line"), WAYS)
+def test_every_tool_gives_the_same_meaning(verb: str, line: str) -> None:
+    session = fail_once().fork()
+    assert session.run("node1", line).exit == 0
+    session.settle()
+    assert [step.verb for step in session.replay.timeline().steps] == ["kill", verb]
+    assert session.failcounts()["cause"].tolist()[1:] == ([CAUSES[verb]] if verb in CAUSES else [])
+
+
+@pytest.mark.parametrize(("verb", "line"), WAYS)
+def test_meaning_is_kept_among_other_commands(verb: str, line: str) -> None:
+    session = fail_once().fork()
+    session.run("node1", f"mkdir /root/notes; {line}")
+    assert [step.verb for step in session.replay.timeline().steps][:3] == ["kill", "create-folder", verb]
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ("crm resource failcount app set node1 0", "fail count of app was reset on node1"),
+        ("attrd_updater -N node2 -n 'fail-count-app#monitor_10000' -U 5", "fail count of app was set to 5 on node2"),
+    ],
+)
+def test_caption_and_why_name_a_fail_count_that_was_set(line: str, words: str) -> None:
+    cluster = Cluster(["node1", "node2", "node3"])
+    cluster.add_resource("app", migration_threshold=1, preferred_node="node1", stickiness=0)
+    cluster.kill("app")
+    board = Board(cluster)
+    cluster.run("node1", line)
+    board.settle()
+    assert words in board.caption
+    assert words in str(cluster.why("app"))
+    board.close()

@@ -188,8 +188,9 @@ def test_stop_after_different_start_is_explained() -> None:
     cluster.add_resource("web")
     cluster.standby("n2")
     explanation = cluster.what_if(command="crm resource ban web n1").explanation
-    assert explanation.startswith("With the change, web ends up down instead of running normally")
-    assert "standby" in explanation
+    assert explanation.startswith("Originally, “standby n2” missed web, which did not run on n2.")
+    assert "With the change, web ends up down instead of running normally" in explanation
+    assert "n2 is in standby" in explanation
 
 
 def test_restart_is_no_reason_for_ineffective_stickiness() -> None:

@@ -182,14 +182,15 @@ def test_facts_give_way_to_the_reason() -> None:
 
 
 @pytest.mark.parametrize(
-    ("own_timeout", "sentence"), [(60, "With the change, no fail count expired"), (0, "No fail count expired")]
+    ("own_timeout", "sentence"),
+    [(60, "Originally, the failures of httpd on node1 had expired"), (0, "No fail count expired")],
 )
 def test_sentence_names_the_run_if_it_is_true_of_only_one(own_timeout: int, sentence: str) -> None:
     session = Session("tutorial")
     session.kill("httpd")
     session.configure("httpd", failure_timeout=own_timeout)
     session.wait(120)
-    assert f". {sentence}: " in session.what_if(failure_timeout=600).explanation
+    assert f". {sentence}" in session.what_if(failure_timeout=600).explanation
 
 
 def test_listed_commands_make_a_change_that_was_restored() -> None:

@@ -41,7 +41,7 @@ from hasim.simulator.stack.status.cluster_status import find_running, get_curren
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 
 _LINK_LOSSES: Final[tuple[EffectKind, ...]] = ("fault.unplug", "fault.cut", "interface.down", "contact_lost", "command")
-_RELEASES: Final[tuple[EffectKind, ...]] = ("cleanup", "cleared", "ban_removed", "role.started")
+RELEASES: Final[tuple[EffectKind, ...]] = ("cleanup", "cleanup.count", "cleared", "ban_removed", "role.started")
 """The triggers that remove an obstacle."""
 _HIGH_SCORE: Final = str(INFINITY // 10)
 _SILENCES: Final[tuple[EffectKind, ...]] = (
@@ -312,7 +312,7 @@ class DeciderFinder(ReactionWriter):
         """Name the failure, ban, or dependency that had kept a resource off its node, if the only trigger ended it."""
         triggers = episode.find_triggers(outcome)
         cib = get_current_cib(episode.before)
-        has_removed_obstacle = len(triggers) == 1 and triggers[0].kind in _RELEASES
+        has_removed_obstacle = len(triggers) == 1 and triggers[0].kind in RELEASES
         if cib is None or not has_removed_obstacle:
             return None
         if cib.by_id(outcome.resource) is None:

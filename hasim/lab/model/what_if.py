@@ -13,6 +13,7 @@ from hasim.replay.editing.alternative import AlternativeBuilder
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.setting_changes import (
     COMMAND,
+    RefusedChangeError,
     SettingChange,
     get_alternative_settings,
     list_actual_values,
@@ -70,8 +71,8 @@ class WhatIfModel:
         Incremented whenever the result is discarded.
     comparison : Comparison or None
         The result, once it is complete.
-    error : str
-        The reason why there is no result, or "".
+    error, error_details : str
+        The reason why there is no result, and the output of the command that has failed. Both can be "".
     progress : tuple of int
         The number of inputs repeated so far, and their total.
     """
@@ -90,7 +91,7 @@ class WhatIfModel:
         self.comparison: Comparison[Session] | None = None
         self.is_canceled = False
         self.version = 0
-        self.error = ""
+        self.error = self.error_details = ""
         self.progress = (0, 0)
 
     def _take_snapshot(self) -> Session:
@@ -211,7 +212,7 @@ class WhatIfModel:
     def restart(self) -> None:
         """Discard the result and any unfinished work."""
         self._builder = self._quorum_trial = self.comparison = None
-        self.error = ""
+        self.error = self.error_details = ""
         self.progress = (0, 0)
         self.is_canceled = False
         self.version += 1
@@ -269,6 +270,7 @@ class WhatIfModel:
         except Exception as error:
             self._builder = None
             self.error = str(error) if isinstance(error, SessionError) else self._controller.handle_error(error)
+            self.error_details = error.details if isinstance(error, RefusedChangeError) else ""
 
     def _build_until(self, builder: AlternativeBuilder[Session], deadline: float) -> bool:
         """Repeat inputs until `time.monotonic` reaches the deadline, and return whether none are left."""

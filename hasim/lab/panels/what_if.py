@@ -18,7 +18,7 @@ from hasim.lab.model.errors import report_error
 from hasim.lab.model.state import pause_garbage_collection
 from hasim.lab.model.what_if import Choice, WhatIfModel, suggest_setting
 from hasim.lab.notebook import CELL
-from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, set_disabled, set_options
+from hasim.lab.widgets.base import ClickableHtml, create_button, dispose, render_more, set_disabled, set_options
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.plotting.rendering import RENDER_LOCK, render_comparison
 from hasim.replay.editing.setting_changes import COMMAND, get_alternative_settings, list_actual_values
@@ -35,6 +35,7 @@ MAX_COMMAND_CHARACTERS: Final = 100
 """The number of commands, and the length of all but the last one, up to which they are shown without folding."""
 MAX_NOTES: Final = 2
 """The number of notes that are shown in full. The timeline marks every action that was not possible."""
+DETAILS_STYLE: Final = "margin:0;max-height:8em;overflow:auto;white-space:pre-wrap;line-height:1.3"
 
 
 class ComparisonRequest(TypedDict):
@@ -232,7 +233,9 @@ class WhatIfPanel:
         comparison, lang = self.model.comparison, self._lang
         self.enforce_quorum.layout.display = None if comparison and comparison.needs_quorum else "none"
         if comparison is None:
-            self.commands.value = self.explanation.value = self.unchanged.value = ""
+            self.commands.value = self.unchanged.value = ""
+            details = escape(self.model.error_details)
+            self.explanation.value = render_more(details and f'<pre style="{DETAILS_STYLE}">{details}</pre>', lang)
             return
         self.unchanged.value = _render_unchanged_settings(comparison, lang)
         self.commands.value = _render_commands(comparison.commands, lang)

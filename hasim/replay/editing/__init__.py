@@ -7,6 +7,7 @@ setting_changes What an alternative can change
 enforcement     How its changes stay in force
 repetition      How each action is adapted to it
 observation     How long both runs continue after the last action
+misses          The actions that hit nothing in one of them
 divergence      The first decision at which they differ
 =============== =============================================================
 """

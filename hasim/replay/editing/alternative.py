@@ -151,6 +151,8 @@ class AlternativeBuilder[ReplayT: Replay]:
             before = history[index - 1].world if index else self.original.replay.initial_world
             steps = history[index : positions.stop]
             action = describe_action(before, history, positions)
+            if action and action.is_fault:
+                self._enforcer.check_in_force()
             start = len(self.alternative.history)
             self._repeater.repeat(index, before, steps, action)
             self._repeated_steps += steps

@@ -20,7 +20,7 @@ from hasim.core.settings import (
 )
 from hasim.i18n import translate
 from hasim.replay.editing.config_summary import summarize_constraints
-from hasim.replay.editing.settings import add_fence_device, has_fence_device
+from hasim.replay.editing.settings import add_fence_device, has_fence_device, list_agent_installations
 from hasim.replay.log.admin_node import require_admin_node
 from hasim.replay.log.board_actions import (
     build_admin_command,
@@ -35,10 +35,19 @@ from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_kill, measure_time_to_mid_interval
+from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
 
 _TARGET_ROLE = SettingSpec("target_role", "meta", "target-role")
+
+
+class MissingAgentError(VerbError):
+    """A fence agent could not be installed on `node`."""
+
+    def __init__(self, node: str, output: str, lang: str) -> None:
+        super().__init__(translate("session.no_fence_agent", lang, node=node, output=output), output)
+        self.node = node
 
 
 def pause_before_kill(session: Replay, resource: str, node: str | None) -> None:
@@ -168,14 +177,35 @@ class ConfigEditor:
         else:
             self._store_defaults(values)
         # Without a device, Pacemaker would refuse to start resources, so it must exist first.
-        if values.get("fencing") and not has_fence_device(self.cib):
-            self.commit(add_fence_device(self.cib, self._session.world, is_placed_last=self._places_device_last))
+        if values.get("fencing"):
+            self._prepare_fencing()
         cib = write_settings(self.cib, values, resource)
         # With "suicide", nodes without quorum fence themselves, which requires fencing.
         is_contradictory = read_property(cib, "no_quorum_policy") == "suicide" and not read_property(cib, "fencing")
         if is_contradictory and ("no_quorum_policy" in values or "fencing" in values):
             raise VerbError(translate("setting.suicide", self._session.lang))
         self.commit(cib)
+
+    def _prepare_fencing(self) -> None:
+        """Add a fence device if there is none, after installing the agents that the nodes lack."""
+        cib = self.cib
+        if not has_fence_device(cib):
+            cib = add_fence_device(cib, self._session.world, is_placed_last=self._places_device_last)
+        self.install_fence_agents(cib)
+        self.commit(cib)
+
+    def install_fence_agents(self, cib: Cib) -> None:
+        """Install the agents of the fence devices in `cib` on the running nodes.
+
+        A node that is no member yet may not have its repositories either, so it is allowed to fail.
+        """
+        session = self._session
+        for node, command in list_agent_installations(session.world, cib):
+            result = self._record({"at": node, "run": command}).result
+            if node in dict(list_agent_installations(session.world, cib)):  # An installer can succeed at nothing.
+                session.replay.seek(len(session.history) - 1)
+                if find_viewpoint(session.world, node):
+                    raise MissingAgentError(node, f"{command}\n{result.stdout}{result.stderr}", session.lang)
 
     def _store_defaults(self, values: Mapping[str, Any]) -> None:
         """Store the settings that have no default in the CIB in the metadata, where `add_resource` finds them."""

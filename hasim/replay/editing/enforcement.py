@@ -11,9 +11,9 @@ from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.errors import VerbError
 from hasim.core.settings import get_settings
 from hasim.i18n import translate
-from hasim.replay.editing.config_editor import ConfigEditor
-from hasim.replay.editing.setting_changes import COMMAND, SettingChange, build_setting_error
-from hasim.replay.editing.settings import SWITCH_AGENT, read_setting
+from hasim.replay.editing.config_editor import ConfigEditor, MissingAgentError
+from hasim.replay.editing.setting_changes import COMMAND, RefusedChangeError, SettingChange, build_setting_error
+from hasim.replay.editing.settings import SWITCH_AGENT, has_fence_device, list_agent_installations, read_setting
 from hasim.replay.log.inputs import (
     INITIAL_KEY,
     INSTANT_KEY,
@@ -60,8 +60,10 @@ class ChangeEnforcer:
         }
         self._command = next((change for change in changes if change.name == COMMAND), None)
         self._has_run_command = False
-        self._failures: dict[SettingChange, str] = {}
+        self._failures: dict[SettingChange, VerbError] = {}
         """The error of each change whose last attempt failed."""
+        self._enables_fencing = any(change.name == "fencing" and change.value for change in changes)
+        self._has_had_device = False
         self._up_to_date_configuration: object = None
         self._last_edit = ""
         """The user's last command line if it edited the CIB. Otherwise, an override comes from another node's CIB."""
@@ -74,7 +76,7 @@ class ChangeEnforcer:
     def check_all_applied(self) -> None:
         """Raise SessionError unless the command has run, and the alternative has the chosen values."""
         if self._command and not self._has_run_command:
-            raise VerbError(self._failures[self._command])
+            raise self._failures[self._command]
         # The scheduler can ignore a value that is configured, as it does a failure timeout after on-fail=block.
         cib = get_current_cib(self.alternative.world)
         is_configured = cib is not None and cib.configuration == self._up_to_date_configuration
@@ -83,8 +85,27 @@ class ChangeEnforcer:
             is_missing = not is_configured and any(value != change.value for value in values)
             if not in_force_for or is_missing:
                 key = "what_if.no_resource" if self.alternative.cib() and not values else "session.cluster_down"
-                reason = self._failures.get(change) or translate(key, self._lang)
-                raise build_setting_error(change.name, reason, self._lang)
+                self._check_not_refused(change)
+                raise build_setting_error(change.name, translate(key, self._lang), self._lang)
+
+    def check_in_force(self) -> None:
+        """Raise SessionError if the cluster has refused a setting so far. A fault would then not test it."""
+        for change in self._in_force_for:
+            self._check_not_refused(change)
+
+    def _check_not_refused(self, change: SettingChange) -> None:
+        """Raise SessionError if the last attempt to make a change has failed."""
+        error = self._failures.get(change)
+        if error is None:
+            return
+        if not error.output:  # hasim has refused it, in a sentence of its own.
+            raise build_setting_error(change.name, str(error), self._lang)
+        label = translate(f"setting.name.{change.name}", self._lang)
+        if isinstance(error, MissingAgentError):
+            message = translate("what_if.refused.package", self._lang, setting=label, node=error.node)
+        else:
+            message = translate("what_if.refused", self._lang, setting=label)
+        raise RefusedChangeError(message, details=str(error))
 
     def enforce_after(self, steps: Sequence[Step], start: int) -> None:
         """Bring the changes into force after an action.
@@ -133,7 +154,7 @@ class ChangeEnforcer:
             _run_command(session, self._command.value, is_initial=is_initial)
         except VerbError as error:
             session.replay.seek(start)
-            self._failures[self._command] = str(error)
+            self._failures[self._command] = error
             return
         self._has_run_command = True
         self.commands.append(self._command.value)
@@ -150,7 +171,9 @@ class ChangeEnforcer:
         cib = session.cib()
         if cib is None or not cib.root.get("dc-uuid"):  # The cluster has not elected a DC yet.
             return
-        if cib.configuration is self._up_to_date_configuration:
+        # A node that was off, or not installed yet, needs the fence agent too.
+        lacks_agent = self._enables_fencing and list_agent_installations(session.world, cib)
+        if cib.configuration is self._up_to_date_configuration and not lacks_agent:
             return  # Nothing was configured since the last successful call.
 
         history_length = len(session.history)
@@ -177,16 +200,28 @@ class ChangeEnforcer:
         # The value was in force and no longer is, so something has overridden it.
         if is_users_action and was_in_force and self._last_edit:
             self.overrides.setdefault(change, self._last_edit)
-        if differing:
-            try:
+        start = len(self.alternative.history)
+        try:
+            if differing:
                 editor.configure(change.resource, {change.name: change.value})
-            except VerbError as error:
-                self._failures[change] = str(error)
-                return False
+            if change.name == "fencing" and change.value:
+                self._keep_device(editor)
+        except VerbError as error:
+            self.alternative.replay.seek(start)  # Half of a change, such as a device without the setting, is no use.
+            self._failures[change] = error
+            return False
+        self._failures.pop(change, None)
         # Remember for which primitives the change is now in force.
         if values_by_primitive:
             self._in_force_for[change] = set(values_by_primitive)
         return True
+
+    def _keep_device(self, editor: ConfigEditor) -> None:
+        """Keep fencing possible: replace a device that the user has deleted, and install the agents that nodes lack."""
+        if self._has_had_device and not has_fence_device(editor.cib):
+            editor.configure(None, {"fencing": True})
+        editor.install_fence_agents(editor.cib)
+        self._has_had_device = has_fence_device(editor.cib)
 
     def replace_settings(self, call: Mapping[str, Any], steps: Sequence[Step]) -> dict[str, Any]:
         """Return the settings of a call that creates or configures a resource, with the changes in their place.

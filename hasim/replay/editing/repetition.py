@@ -14,6 +14,7 @@ from hasim.replay.editing.config_editor import ConfigEditor
 from hasim.replay.editing.enforcement import ChangeEnforcer, list_command_lines
 from hasim.replay.editing.settings import read_setting
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps, read_skipped
+from hasim.replay.history.record_fields import strip_instance_number
 from hasim.replay.log.admin_node import read_resources
 from hasim.replay.log.inputs import (
     CALL_KEY,
@@ -39,6 +40,7 @@ from hasim.simulator.stack.faults.kill_commands import (
 )
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import compute_fingerprint
+from hasim.simulator.stack.status.records import FailCountRecord
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
@@ -79,6 +81,8 @@ class ActionRepeater:
         self._enforcer = enforcer
         self._lang = original.lang
         self._removed_nodes = original.nodes[len(self.alternative.nodes) :]
+        self._stand_ins: dict[tuple[str, str], set[str]] = {}
+        """For a primitive that was killed on a removed node, the nodes on which those kills have hit it instead."""
 
     def repeat(self, index: int, before: World, steps: Sequence[Step], action: HistoryAction | None) -> None:
         """Repeat the steps of one action. If that is not possible, let their time pass instead.
@@ -100,7 +104,9 @@ class ActionRepeater:
 
         start = len(session.history)
         try:
-            self._repeat_inputs(inputs, before, steps, action)
+            if not self._repeat_cleanup(steps):
+                self._repeat_inputs(inputs, before, steps, action)
+            self._note_stand_ins(steps, session.history[start:])
         except SessionError as error:
             # Undo the partial attempt, and record a wait that remembers the action.
             session.replay.seek(start)
@@ -112,6 +118,30 @@ class ActionRepeater:
                 placeholder[SKIPPED_KEY] = _serialize_skipped(action, inputs)
                 self.skipped.append(SkippedAction(action, str(error)))
             session.apply(placeholder)
+
+    def _note_stand_ins(self, steps: Sequence[Step], repeated: Sequence[Step]) -> None:
+        """Remember where the kills of some original steps have hit, if their own node has been removed."""
+        for name, node in _list_victims(steps):
+            if node in self._removed_nodes:
+                hosts = {host for victim, host in _list_victims(repeated) if victim == name}
+                self._stand_ins.setdefault((name, node), set()).update(hosts)
+
+    def _repeat_cleanup(self, steps: Sequence[Step]) -> bool:
+        """Let the cleanup of a removed node follow its kills to other nodes. Return False for any other steps."""
+        if not self._stand_ins:
+            return False
+        counts = (record for step in steps for record in step.records if isinstance(record, FailCountRecord))
+        cleaned = {(strip_instance_number(each.resource), each.node) for each in counts if each.cause == "cleanup"}
+        words = {word for step in steps for program in step.programs for word in (program.node, *program.arguments)}
+        named = {word.rpartition("=")[2] for word in words}
+        # A cleanup of all nodes needs no help.
+        if not cleaned or not all(node in self._removed_nodes and node in named for _, node in cleaned):
+            return False
+        targets = sorted({(name, host) for name, node in cleaned for host in self._stand_ins.get((name, node), ())})
+        metadata = {key: value for key, value in steps[0].input.metadata.items() if key != CALL_KEY}
+        for name, host in targets:
+            ConfigEditor(self.alternative, metadata).perform({"verb": "cleanup", "target": name, "node": host})
+        return bool(targets)
 
     def _measure_settling(self, start: int) -> int:
         """Return the milliseconds for which the original waited for the cluster, from an input until the next action.
@@ -357,6 +387,11 @@ class ActionRepeater:
             if link_number:
                 fault["link"] = link_number
             session.apply(fault)
+
+
+def _list_victims(steps: Sequence[Step]) -> list[tuple[str, str]]:
+    """Return the primitives that the commands of some steps took down, each with its node."""
+    return [victim for step in steps for program in step.programs for victim in program.victims]
 
 
 def _serialize_skipped(action: HistoryAction, inputs: list[dict[str, Any]]) -> dict[str, Any]:

@@ -27,6 +27,15 @@ COMMAND: Final = "command"
 """The name of the change whose value is a shell line, which runs as early as it succeeds, and again if it is undone."""
 
 
+class RefusedChangeError(SessionError):
+    """A command that a change needs has failed. The message is one sentence, and `details` has the command's output."""
+
+    def __init__(self, message: str, details: str) -> None:
+        super().__init__(message)
+        self.details = details
+        self.add_note(details)
+
+
 class SettingChange(NamedTuple):
     """A new value of a setting for one resource, or for all if `resource` is None."""
 

@@ -11,8 +11,9 @@ from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.settings import get_settings, list_targets, read_property, read_resource_setting
 from hasim.replay.log.admin_node import read_resources
 from hasim.simulator.linux.network.state import POWER_SWITCH_LOGIN
+from hasim.simulator.linux.packages.fence_programs import COMMON_PACKAGE, get_fence_package, lacks_fence_agent
 from hasim.simulator.stack import World
-from hasim.simulator.stack.primitive_lookup import has_stonith_primitive
+from hasim.simulator.stack.primitive_lookup import has_stonith_primitive, list_primitives
 from hasim.simulator.stack.sbd.watchdog_checks import read_configured_timeout
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 
@@ -48,6 +49,21 @@ def has_fence_device(cib: Cib) -> bool:
     if watchdog_timeout and read_duration(watchdog_timeout) != 0:
         return True
     return has_stonith_primitive(cib)
+
+
+def list_agent_installations(world: World, cib: Cib) -> list[tuple[str, str]]:
+    """Return a node and a command for each running node that lacks the agent of one of the fence devices in `cib`."""
+    types = {each.get("type") or "" for each in list_primitives(cib) if each.get("class") == "stonith"}
+    agents = [name for name in types if name.startswith("fence_") and f"stonith:{name}" not in world.stub_agents]
+    installations = []
+    for node in world.nodes:
+        machine = world.machines[node]
+        packages = {get_fence_package(machine.os, agent) for agent in agents if lacks_fence_agent(machine, agent)}
+        names = sorted("fence-agents" if name == COMMON_PACKAGE else name for name in packages)
+        if names and machine.on:
+            repository = " --enablerepo=highavailability" if machine.os.installer == "dnf" else ""
+            installations.append((node, f"{machine.os.installer} install -y{repository} {' '.join(names)}"))
+    return installations
 
 
 def choose_fence_delay(world: World, favored: str, other: str) -> tuple[str, str]:

@@ -1,15 +1,19 @@
 """What the user did.
 
-A click or a method call records its own verb. A typed command gets a verb, such as "kill", if both its program and its
-effect fit that verb. Otherwise, it is named by its program and subcommand.
+A click or a method call records its own verb. A typed command gets the verb of its effect, such as "move", whichever
+tool made it. Without such an effect, it is a chore such as "install", or else is named by its program and subcommand.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any, Final, NamedTuple
 
+from hasim.core.cib import Cib
 from hasim.core.settings import get_settings
+from hasim.replay.history.chores import find_chore
+from hasim.replay.history.config_effects import find_config_changes
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.kinds import EffectCategory, EffectKind
 from hasim.replay.history.record_fields import is_requested_by_cluster, strip_instance_number
@@ -26,13 +30,13 @@ from hasim.replay.log.inputs import (
 from hasim.replay.log.partitions import Sides, is_link_fault, read_sides
 from hasim.replay.log.steps import Step
 from hasim.replay.log.verbs import get_verb_specs
+from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.process import CONT, STOP
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
-_EDITORS: Final = frozenset({":", "cat", "echo", "nano", "printf", "sudoedit", "tee", "vi", "vim"})
 _SIGNAL_COMMANDS: Final = ("kill", "killall", "pkill", "systemctl kill")
 _KILL_COMMANDS: Final = (*_SIGNAL_COMMANDS, "rm", "ip address")
 """The commands that the Kill button uses. They are labeled as a kill if they take down a resource."""
@@ -51,6 +55,15 @@ _KILL_VERBS: Final = ("kill", "freeze")
 _MAX_VICTIMS: Final = 3
 _MAX_COMMAND_CHARACTERS: Final = 20
 """The length above which a label omits the second word of a subcommand."""
+_HISTORY_OPTIONS: Final = {"cleanup": {"--cleanup", "-C"}, "refresh": {"--refresh", "-R", "--reprobe", "-P"}}
+"""The options of crm_resource that ask for each verb."""
+_CLUSTER_UNITS: Final = frozenset({"cluster", "corosync", "pacemaker"})
+_MAINTENANCE_VERBS: Final[dict[EffectKind, str]] = {
+    "maintenance.on": "maintenance-on",
+    "maintenance.off": "maintenance-off",
+    "node.maintenance.on": "maintenance-on",
+    "node.maintenance.off": "maintenance-off",
+}
 _CONSTRAINT_ENDS: Final = ("rsc", "with-rsc", "first", "then", "node")
 
 
@@ -62,7 +75,7 @@ class HistoryAction(NamedTuple):
     time : float
         Simulated seconds.
     verb : str
-        A fault kind, a short word such as "kill" or "configure", or a command such as "systemctl disable".
+        A fault kind, a short word such as "kill" or "configure", a chore such as "install", or a command.
     targets : tuple of str
         The resources, nodes, programs, or options concerned. Other arguments could be passwords, and are left out.
     is_skipped : bool
@@ -71,6 +84,8 @@ class HistoryAction(NamedTuple):
         The positions in the session's history of the steps that carried it out.
     is_kill : bool
         Whether the action killed or froze its targets, whatever its verb.
+    unmonitored : tuple of str
+        The primitives that it took down while no monitor was running for them, as in maintenance mode.
     """
 
     time: float
@@ -79,6 +94,14 @@ class HistoryAction(NamedTuple):
     is_skipped: bool = False
     steps: range = range(0)
     is_kill: bool = False
+    unmonitored: tuple[str, ...] = ()
+
+    @property
+    def is_fault(self) -> bool:
+        """Whether it takes something away from the cluster, such as a process, a node, a link, or a disk."""
+        verb = get_verb_specs().get(self.verb)
+        stops_cluster = self.verb in ("stop", "restart") and self.targets[:1] == ("cluster",)
+        return self.is_kill or stops_cluster or (verb is not None and verb.is_fault)
 
 
 def find_action_steps(history: Sequence[Step], start: int) -> range:
@@ -129,7 +152,21 @@ def describe_action(before: World, history: Sequence[Step], steps: range) -> His
         return None
     took_down_targets = bool(victims) and targets == victims
     is_kill = verb in _KILL_VERBS or took_down_targets
-    return HistoryAction(time, verb, tuple(targets), steps=steps, is_kill=is_kill)
+    unmonitored = _list_unmonitored(before, step.programs)
+    return HistoryAction(time, verb, tuple(targets), steps=steps, is_kill=is_kill, unmonitored=unmonitored)
+
+
+def _list_unmonitored(before: World, programs: Sequence[ProgramRun]) -> tuple[str, ...]:
+    """Return the primitives that programs took down on a node whose executor was not monitoring them."""
+    names = []
+    for name, node in (victim for program in programs for victim in program.victims):
+        executor = before.stacks[node].executor if node in before.stacks else None
+        if executor is None:
+            continue
+        monitored = {strip_instance_number(key.partition("_monitor_")[0]) for key in executor.recurring}
+        if name not in monitored:
+            names.append(name)
+    return tuple(names)
 
 
 def _describe_skipped(skipped: Mapping[str, Any], time: float, steps: range) -> HistoryAction:
@@ -149,9 +186,8 @@ def read_skipped(session_input: SessionInput) -> Mapping[str, Any]:
     return {}
 
 
-def _list_constraint_ends(world: World, id: str) -> list[str]:
+def _list_constraint_ends(cib: Cib | None, id: str) -> list[str]:
     """Return the resources and the node that a constraint names."""
-    cib = get_current_cib(world)
     constraint = cib.by_id(id) if cib else None
     if constraint is None:
         return []
@@ -223,54 +259,81 @@ def _name_command(before: World, step: Step, programs: Sequence[ProgramRun], vic
 
     `programs` are those that changed something, and `victims` are the resources that they took down.
     """
-    # Did it take down a process, a resource, or a node?
-    label = _name_signal(before, step, victims)
+    label = _name_takedown(before, programs, step.records, victims)
     if label:
         return label
-    if victims and any(program.signals or program.command in _KILL_COMMANDS for program in programs):
-        return "kill", *victims
-    label = _name_node_loss(step)
-    if label:
-        return label
-
-    # Does the command alone tell the verb, as "vi" or "poweroff" does?
-    others = [program for program in programs if program.name not in _EDITORS]
+    others = [program for program in programs if find_chore(program) != "edit" or program.is_cluster_wide]
     if not others:
         return "edit", *victims
     last = others[-1]
-    for verb in get_verb_specs().values():
-        if last.command in verb.typed:
-            return verb.name, *_list_operands(before, last)
-
-    # Did it change the cluster?
     (effects,) = list_effects(before, [step])
-    label = _name_cluster_control(last.resolved.path[-1], effects)
+    label = _name_typed(before, last) or _name_cluster_control(last, effects)
     if not label and any(program.is_cluster_wide for program in programs):
-        label = _name_effects(effects) or _name_configuration(effects, before, step.world) or _name_cleanup(step)
-    return label or _name_by_command(last, victims)
+        label = _name_change(before, last, effects, get_current_cib(before), get_current_cib(step.world))
+        label = label or _name_history_change(before, last, step.records)
+    return label or _name_by_command(before, last, victims)
 
 
-def name_program(before: World, program: ProgramRun) -> Sequence[str]:
+def name_program(before: World, step: Step, program: ProgramRun) -> Sequence[str]:
     """Return the verb and targets of one of several programs in a command line, or of one that was refused."""
     if program.command in _SIGNAL_COMMANDS:
         verb = next((_SIGNAL_VERBS.get(signal.number, "kill") for signal in program.signals), "kill")
         named = [word for word in program.resolved.operands if word in read_resources(before)]
         return verb, *(_list_victims([program]) or named), program.node
-    if program.name in _EDITORS:
-        return "edit", program.node
-    *levels, last_word = program.resolved.path[:3]
-    is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
-    return last_word if is_verb else " ".join([*levels, last_word]), *_list_operands(before, program)
+    if not program.has_intervened:  # It has no effect to go by.
+        *levels, last_word = program.resolved.path[:3]
+        is_verb = not {"resource", "node"}.isdisjoint(levels) and last_word in get_verb_specs()
+        return last_word if is_verb else program.command, *_list_operands(before, program)
+
+    own_records = [record for record in step.records if program.start <= record.time / 1000 <= program.end]
+    victims = _list_victims([program])
+    (effects,) = list_effects(before, [step])
+    label = _name_takedown(before, [program], own_records, victims) or _name_typed(before, program)
+    label = label or _name_cluster_control(program, effects)
+    old, new = program.old_cib, program.new_cib
+    if not label and program.is_cluster_wide and old and new:
+        label = _name_change(before, program, find_config_changes(old, new, partial(Effect)), old, new)
+        label = label or _name_history_change(before, program, own_records)
+    return label or _name_by_command(before, program, victims)
 
 
-def _name_by_command(program: ProgramRun, victims: Sequence[str]) -> Sequence[str]:
-    """Return a command as the verb. Its targets are the resources that it took down, or else the node it ran on."""
-    command = " ".join(program.resolved.path[:3])
-    if len(command) > _MAX_COMMAND_CHARACTERS:
-        command = " ".join(program.resolved.path[:2])
-    if victims or program.is_cluster_wide:
-        return command, *victims
-    return command, program.node
+def _name_takedown(
+    before: World, programs: Sequence[ProgramRun], events: Sequence[EventRecord], victims: Sequence[str]
+) -> Sequence[str]:
+    """Return the verb and targets of programs that took down a process, a resource, or a node, or ()."""
+    label = _name_signal(before, programs, events, victims)
+    if label:
+        return label
+    if victims and any(program.signals or program.command in _KILL_COMMANDS for program in programs):
+        return "kill", *victims
+    return _name_node_loss(events)
+
+
+def _name_typed(before: World, program: ProgramRun) -> Sequence[str]:
+    """Return the verb and targets of a command that tells its verb by itself, as "poweroff" does, or ()."""
+    for verb in get_verb_specs().values():
+        if program.command in verb.typed:
+            return verb.name, *_list_operands(before, program)
+    return ()
+
+
+def _name_by_command(before: World, program: ProgramRun, victims: Sequence[str]) -> Sequence[str]:
+    """Return the verb of a chore, or else the command. Its targets are the resources that it took down, if any."""
+    verb = find_chore(program)
+    if not verb and program.is_cluster_wide and program.old_cib is not program.new_cib:
+        verb = "configure"
+    if not verb:
+        verb = " ".join(program.resolved.path[:3])
+        if len(verb) > _MAX_COMMAND_CHARACTERS:
+            verb = " ".join(program.resolved.path[:2])
+    if victims:
+        return verb, *victims
+    if verb == "edit" and program.is_cluster_wide:  # The resources that it names are only those of a file.
+        return verb, program.node
+    if program.name == "systemctl":
+        units = [name.removesuffix(".service") for name in program.resolved.operands]
+        return verb, *units[:1], program.node
+    return verb, *_list_operands(before, program)
 
 
 def _list_operands(before: World, program: ProgramRun) -> list[str]:
@@ -282,10 +345,12 @@ def _list_operands(before: World, program: ProgramRun) -> list[str]:
     return [value for value in values if value in names]
 
 
-def _name_signal(before: World, step: Step, victims: Sequence[str]) -> Sequence[str]:
+def _name_signal(
+    before: World, programs: Sequence[ProgramRun], events: Sequence[EventRecord], victims: Sequence[str]
+) -> Sequence[str]:
     """Return the verb and targets of a signal to a process, or () if there was none or it killed resources."""
-    sent = [(signal, program.node) for program in step.programs if program.has_intervened for signal in program.signals]
-    kill = next((record for record in step.records if isinstance(record, records.KillRecord)), None)
+    sent = [(signal, program.node) for program in programs for signal in program.signals]
+    kill = next((record for record in events if isinstance(record, records.KillRecord)), None)
     if not sent or (kill and victims and not kill.is_cluster_daemon):
         return ()  # The caller names the killed resources instead of the process.
     signal, node = sent[0]
@@ -298,18 +363,32 @@ def _name_signal(before: World, step: Step, victims: Sequence[str]) -> Sequence[
     return (verb, process) if process in read_resources(before) else (verb, process, node)
 
 
-def _name_cluster_control(verb: str, effects: Sequence[Effect]) -> Sequence[str]:
+def _name_cluster_control(program: ProgramRun, effects: Sequence[Effect]) -> Sequence[str]:
     """Return the verb and targets of a command that started, stopped, or restarted the cluster software, or ().
 
     For example, "pcs cluster stop" gives ``("stop", "cluster", "node1")``. The node is omitted if there are several.
     """
     kinds: tuple[EffectKind, ...] = ("software.started", "software.stopped", "software.restarted")
     nodes = [effect.nodes[0] for effect in effects if effect.kind in kinds]
-    if not nodes or verb not in ("start", "stop", "restart"):
+    verb = program.resolved.path[-1] if program.name != "service" else program.arguments[-1]
+    words = {word.removesuffix(".service") for word in program.arguments}.union(program.resolved.path)
+    if not nodes or verb not in ("start", "stop", "restart") or words.isdisjoint(_CLUSTER_UNITS):
         return ()
+    if not program.is_cluster_wide:
+        return verb, "cluster", program.node
     if len(nodes) > 1:
         return verb, "cluster"
     return verb, "cluster", nodes[0]
+
+
+def _name_change(
+    before: World, program: ProgramRun, effects: Sequence[Effect], old: Cib | None, new: Cib | None
+) -> Sequence[str]:
+    """Return the verb and targets of the most telling change from the `old` to the `new` CIB, or ()."""
+    label = _name_effects(effects) or _name_configuration(effects, old, new)
+    if label == ("configure",):  # The effect does not say what it concerns.
+        return "configure", *_list_operands(before, program)[:1]
+    return label
 
 
 def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
@@ -330,7 +409,7 @@ def _name_effects(effects: Sequence[Effect]) -> Sequence[str]:
     return ()
 
 
-def _name_configuration(effects: Sequence[Effect], before: World, after: World) -> Sequence[str]:
+def _name_configuration(effects: Sequence[Effect], before: Cib | None, after: Cib | None) -> Sequence[str]:
     """Return the verb and targets of a new constraint, or else of the first configuration change, or ().
 
     Examples are ``("colocation", "httpd", "vip")`` and ``("configure", "stonith-enabled")``.
@@ -341,10 +420,8 @@ def _name_configuration(effects: Sequence[Effect], before: World, after: World) 
     for effect in effects:
         if effect.kind == "constraint.removed":
             return "delete-constraint", *_list_constraint_ends(before, effect.values["id"])
-        if effect.kind == "maintenance.on":
-            return ["maintenance-on"]
-        if effect.kind == "maintenance.off":
-            return ["maintenance-off"]
+        if effect.kind in _MAINTENANCE_VERBS:
+            return _MAINTENANCE_VERBS[effect.kind], *effect.nodes
         if effect.category not in _MACHINE_CATEGORIES:  # Any other change to the configuration.
             resource = effect.resources[0] if effect.resources else ""
             subject = effect.values.get("id") or resource or effect.values.get("name")
@@ -354,9 +431,9 @@ def _name_configuration(effects: Sequence[Effect], before: World, after: World) 
     return ()
 
 
-def _name_node_loss(step: Step) -> Sequence[str]:
-    """Return the verb and the node of a crash or a manual fencing during a step, or ()."""
-    for record in step.records:
+def _name_node_loss(events: Sequence[EventRecord]) -> Sequence[str]:
+    """Return the verb and the node of a crash or a manual fencing, or ()."""
+    for record in events:
         match record:
             case records.FaultRecord(fault="crash"):
                 return "crash", record.node
@@ -367,11 +444,18 @@ def _name_node_loss(step: Step) -> Sequence[str]:
     return ()
 
 
-def _name_cleanup(step: Step) -> Sequence[str]:
-    """Return the verb and the resource of a cleanup during a step, or ()."""
-    for record in step.records:
-        if isinstance(record, records.FailCountRecord) and record.cause == "cleanup":
-            return "cleanup", strip_instance_number(record.resource)
-    if any(isinstance(record, records.CleanupRecord) for record in step.records):
-        return ["cleanup"]
+def _name_history_change(before: World, program: ProgramRun, events: Sequence[EventRecord]) -> Sequence[str]:
+    """Return the verb and targets of a cleanup, a refresh, or a fail count that was set by hand, or ()."""
+    counts = [each for each in events if isinstance(each, records.FailCountRecord) and each.cause in ("cleanup", "set")]
+    operands = _list_operands(before, program)
+    if program.name == "crm_resource":  # It is the same request, even if there was nothing to clear.
+        for verb, options in _HISTORY_OPTIONS.items():
+            if not options.isdisjoint(program.resolved.options):
+                return verb, *operands
+    if counts:
+        verb = "cleanup" if counts[0].cause == "cleanup" else "set-failcount"
+        is_named = any(name in read_resources(before) for name in operands)
+        return verb, *([] if is_named else [strip_instance_number(counts[0].resource)]), *operands
+    if any(isinstance(record, records.CleanupRecord) for record in events):
+        return "cleanup", *operands
     return ()

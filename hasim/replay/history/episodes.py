@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from hasim.core.cib import Cib
+from hasim.core.cib.score import format_score
 from hasim.core.roles import Role
 from hasim.core.scheduler import schedule
 from hasim.core.scheduler.summary import ResourceRow
@@ -468,6 +469,12 @@ def find_ended_constraints(cib: Cib, since_ms: int, until_ms: int, world: World)
     return sorted(list_applying(since_ms) - list_applying(until_ms))
 
 
+def describe_set_count(record: records.FailCountRecord) -> Effect:
+    """Return the effect of a fail count that a user has set to a value other than 0."""
+    resources = (strip_instance_number(record.resource),)
+    return Effect("fail_count_set", resources, (record.node,), {"value": format_score(record.value)}, record.time)
+
+
 def _find_waking_command(before: World, step: Step) -> Effect | None:
     """Return an effect for a short command that left the cluster busy, such as one that opens a firewall, or None."""
     command = step.input.action
@@ -580,8 +587,12 @@ class _EpisodeBuilder:
         match record:
             case records.KillRecord():
                 self._add_kill(record)
-            case records.CleanupRecord() | records.FailCountRecord(cause="cleanup"):
+            case records.CleanupRecord():
                 self._add_cleared_failure("cleanup", record)
+            case records.FailCountRecord(cause="cleanup"):
+                self._add_cleared_failure("cleanup.count", record)
+            case records.FailCountRecord(cause="set"):
+                self._add_trigger(describe_set_count(record), record.time)
             case records.FailCountRecord(cause="expired"):
                 self._add_cleared_failure("expired", record)
             case records.MonitorFailureRecord():
@@ -662,9 +673,16 @@ class _EpisodeBuilder:
         """Add a trigger, or merge it with the previous one, because one command can leave several records."""
         current = self.episodes[-1]
         previous = current.triggers[-1] if current.triggers else None
-        if previous is None or previous.kind != trigger.kind or trigger.time - previous.time > _ONE_COMMAND_MS:
+        if previous and trigger.time - previous.time > _ONE_COMMAND_MS:
+            previous = None
+        if previous and {previous.kind, trigger.kind} == {
+            "cleanup",
+            "cleanup.count",
+        }:  # The history has the count.
+            previous, trigger = replace(previous, kind="cleanup"), replace(trigger, kind="cleanup")
+        if previous is None or previous.kind != trigger.kind:
             self._add_trigger(trigger, trigger.time)
-        elif trigger.kind in ("cleanup", "expired"):
+        elif trigger.category in ("cleanup", "expired"):
             # It is the same cleanup or expiry, which now covers more resources and nodes.
             resources = tuple(dict.fromkeys((*previous.resources, *trigger.resources)))
             nodes = tuple(sorted({*previous.nodes, *trigger.nodes}))

@@ -26,7 +26,7 @@ type EffectKind = Literal[
     "node.standby.on", "node.standby.off", "node.maintenance.on", "node.maintenance.off",
     "maintenance.on", "maintenance.off", "managed", "unmanaged.enabled", "role.started", "role.stopped",
     "move_requested", "restart_requested", "fence_requested", "fenced.confirmed",
-    "ban", "ban_removed", "cleared", "cleanup", "command",
+    "ban", "ban_removed", "cleared", "cleanup", "cleanup.count", "fail_count_set", "command",
     # Other changes to the configuration
     "added", "removed", "nested", "changed", "constraint.added", "constraint.removed", "operation.set",
     "set", "unset", "set.unknown", "set.unknown_parameter", "resource.set", "resource.unset", "node.set", "node.unset",

@@ -109,7 +109,7 @@ def list_user_steps(before: World, steps: Sequence[Step], action: HistoryAction 
 
 
 def _describe_program(before: World, step: Step, program: ProgramRun) -> TimelineStep:
-    verb, *targets = name_program(before, program)
+    verb, *targets = name_program(before, step, program)
     nodes = tuple(name for name in targets if name in before.machines)
     if verb == "cleanup":
         nodes = nodes or _find_cleaned_nodes([step])

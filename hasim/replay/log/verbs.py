@@ -50,6 +50,8 @@ class VerbSpec:
         The typed commands that always get this verb. None of them may take a password.
     setting : str
         The setting that What if? suggests after the verb.
+    is_fault : bool
+        Whether it tests the cluster by taking something away. The changes of What if? must be in force by then.
     """
 
     name: str
@@ -67,6 +69,7 @@ class VerbSpec:
     effects: tuple[str, ...] = ()
     typed: tuple[str, ...] = ()
     setting: str = ""
+    is_fault: bool = False
 
     @property
     def arguments(self) -> tuple[str, ...]:

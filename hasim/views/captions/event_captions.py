@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from hasim.core.cib import INFINITY
-from hasim.replay.history.episodes import Episode
+from hasim.replay.history.episodes import Episode, describe_set_count
 from hasim.replay.history.machine_effects import classify_reset
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.storage.drbd import SplitBrainRecord
@@ -120,9 +120,12 @@ class EventCaptioner:
             (item.id, node): count for item in view.resources for node, count in item.fail_counts.items()
         }
         """The fail counts from before the events, until they change."""
+        self.cleaned: set[tuple[str, str]] = set()
+        """The (resource, node) pairs whose history is cleared in the current step."""
 
     def caption_events(self, events: Sequence[EventRecord], step: int) -> Iterator[Claim]:
         """Yield the claims for the events of step number `step`."""
+        self.cleaned = {(each.resource, each.node) for each in events if isinstance(each, records.CleanupRecord)}
         membership_end = 0  # The index after the last change of membership that has been handled.
         for index, record in enumerate(events):
             if isinstance(record, records.MembershipRecord):
@@ -219,12 +222,17 @@ class EventCaptioner:
         return Claim("fatal", RESULT, nodes=(record.node,))
 
     def on_fail_count(self, record: records.FailCountRecord) -> Claim | None:
-        """Caption a monitor failure or an expiry. A jump to INFINITY is captioned by the failed operation instead."""
+        """Caption a monitor failure, an expiry, or a user's change. A failed operation captions a jump to INFINITY."""
         count = record.value
         name = record.resource
         old_count = self.fail_counts.pop((name, record.node), 0)
         if record.cause == "expired":
             return Claim("expired", CAUSE, resources=(name,), nodes=(record.node,))
+        if record.cause == "cleanup" and (name, record.node) not in self.cleaned:
+            return Claim("cleanup.count", CAUSE, resources=(name,), nodes=(record.node,))
+        if record.cause == "set":
+            effect = describe_set_count(record)
+            return Claim(effect.kind, CAUSE, resources=effect.resources, nodes=effect.nodes, values=effect.values)
         # A count is written again when partitions merge, which is no new failure.
         if record.cause != "failure" or not 0 < count < INFINITY or count == old_count:
             return None

@@ -42,6 +42,7 @@ OUTAGE_KEYS: Final[tuple[ClaimKey, ...]] = (
 )
 _RETURN_KEYS: Final[tuple[ClaimKey, ...]] = (
     "cleanup",
+    "cleanup.count",
     "expired",
     "cleared",
     "ban_removed",

@@ -50,6 +50,7 @@ _MAY_MOVE_KEYS: Final[tuple[ClaimFamily, ...]] = (
     "ban_removed",
     "cleared",
     "cleanup",
+    "fail_count_set",
     "expired",
     "constraint",
     "node.standby.on",
@@ -59,6 +60,7 @@ _MAY_MOVE_KEYS: Final[tuple[ClaimFamily, ...]] = (
 _JOIN_KEYS: Final[tuple[ClaimKey, ...]] = ("joined", "cluster_formed")
 _RECOVERY_KEYS: Final[tuple[ClaimKey, ...]] = (
     "cleanup",
+    "cleanup.count",
     "expired",
     "move_requested",
     "cleared",

@@ -56,10 +56,11 @@ def test_every_scene(name: str) -> None:
             check_placebo(session, command)
 
 
-def test_setting_that_cannot_be_made_is_an_error() -> None:
+def test_fencing_brings_its_agent_along_with_another_change() -> None:
     session = list_scenes("22-centos7-walkthrough")[3]
-    with pytest.raises(ValueError, match=r"(?s)“Fencing” cannot be changed.*fence_apc is not installed"):
-        session.what_if(fencing=True, no_quorum_policy="freeze")
+    commands = session.what_if(fencing=True, no_quorum_policy="freeze").commands
+    assert "yum install -y fence-agents" in commands
+    assert all(any(pair in line for line in commands) for pair in ("stonith-enabled=true", "no-quorum-policy=freeze"))
 
 
 def test_kill_keeps_its_point_in_the_monitor_interval() -> None:
