@@ -101,7 +101,7 @@ def test_command_shares_a_column_if_its_effect_begins_during_the_next() -> None:
     for node in session.nodes:
         session.run(node, "apt-get install -y pacemaker")
     session.settle()
-    assert read_ticks(session.plot.failcounts()) == ["apt-get install on node1, apt-get install on node2"]
+    assert read_ticks(session.plot.failcounts()) == ["install on node1, install on node2"]
 
 
 @pytest.mark.parametrize(("count", "is_complete"), [(2, True), (30, False)])

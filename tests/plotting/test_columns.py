@@ -141,9 +141,9 @@ def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
         ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill httpd on node1", "cleanup httpd on node1"]),
         ("pcs node standby --all", ["standby node1 node2"]),
         ("crm resource move web node1", ["move (not possible) web to node1"]),
-        ("cp /etc/hosts /root/hosts", ["cp on node1"]),
+        ("cp /etc/hosts /root/hosts", ["copy file on node1"]),
         ("cp /etc/hosts /root/hosts; mkdir /root/old; crm node standby node2", ["2 commands", "standby node2"]),
-        ("mkdir /root/old; systemctl stop pacemaker", ["mkdir on node1", "systemctl stop on node1"]),
+        ("mkdir /root/old; systemctl stop pacemaker", ["create folder on node1", "stop cluster on node1"]),
         ("sleep 20; sleep 70", ["wait 90 s"]),
     ],
 )
@@ -220,7 +220,7 @@ def test_typing_shares_a_column_that_lists_its_commands(lang: str) -> None:
         (page,) = plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), lang)
     _, typing, _ = (column["text"] for column in page["columns"])
     assert translate("plot.commands", lang, count=3) in typing
-    assert re.search("cp .*×2.*mkdir", typing)
+    assert re.search("(copy file|ファイルコピー) .*×2.*(create folder|フォルダー作成)", typing)
 
 
 def test_step_without_a_symbol_keeps_its_word_or_is_counted() -> None:

@@ -207,11 +207,11 @@ def test_fence_device_has_rows_and_columns_only_while_selected(fenced_session: S
 
     ax = plot_timeline(session)
     assert read_labels(ax, "name") == ["Client", "node1", "node2"]
-    assert " ".join(read_columns(ax)[-1]) == "2 commands"
+    assert " ".join(read_columns(ax)[-1]) == "cleanup switch"
     assert "failure" not in ax.get_label()
     selected = plot_timeline(session, "switch")
     assert read_labels(selected, "select:switch") == ["switch"]
-    assert read_columns(selected)[-1][0] == "attrd_updater"
+    assert read_columns(selected)[-1][0] == "cleanup"
     assert read_labels(session.plot.failcounts(), "select:switch") == ["switch"]
 
 

@@ -220,6 +220,8 @@ class Evidence:
             },
             "fatal": lambda: find("fatal", node=node),
             "cleanup": lambda: find("cleanup", node=node, resource=name),
+            "cleanup.count": lambda: find("fail-count", node=node, resource=name, cause="cleanup"),
+            "fail_count_set": lambda: find("fail-count", node=node, resource=name, cause="set"),
             "expired": lambda: find("fail-count", node=node, resource=name, cause="expired"),
             "attribute": lambda: find("attribute", node=node, name=values["name"], value=values["value"]),
             "dc_elected": lambda: find("dc", dc=node),

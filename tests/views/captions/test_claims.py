@@ -199,9 +199,9 @@ def test_resource_that_starts_where_a_failure_was_only_reported_has_moved(home: 
 
 
 @pytest.mark.slow
-def test_last_episode_without_a_captioned_cause_is_one_sentence() -> None:
+def test_refresh_of_all_resources_names_the_fail_count_that_it_resets() -> None:
     summary = animate(Session("tutorial"), *run_and_settle("pkill -9 httpd; sleep 20; crm_resource -R")).summary
-    assert summary == "httpd is running on node1."
+    assert summary == "The fail count of httpd was reset on node1. httpd is running on node1."
 
 
 @pytest.mark.slow
