@@ -371,9 +371,11 @@ class AttemptDiagnoser:
     def _describe_node(self, finding: Explanation, world: World) -> Clue:
         """Describe the first reason why a node is missing. The others are mostly its consequences."""
         cause = finding.causes[0]
-        # Render the finding as text, reduced to this one cause.
-        text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
-        node = next(iter(cause.nodes), finding.subject)  # The cause may be on another node than the missing one.
+        node = next(iter(cause.nodes), finding.subject)
+        if node == finding.subject:  # Render the finding as text, reduced to this one cause.
+            text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
+        else:  # Each side of a split misses the other, so the subject need not be the outsider.
+            text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
         if cause.key == "join.firewall":
             return Clue(cause.key, text, _choose_firewall_command(world, node), node)
         # The journal has the error only if Corosync has tried to start.

@@ -15,6 +15,7 @@ from hasim.course.activities.incidents import Incident
 from hasim.course.activities.task import Task
 from hasim.course.authoring.requirements import (
     find_unchecked_values,
+    find_unfounded_hints,
     find_untested_prohibitions,
     list_wrong_answers,
 )
@@ -109,6 +110,7 @@ def _verify_variant(
         _verify_other_answers(activity, session, tools[0])
         _verify_repairs(activity, session, tools[0])
         return [
+            *find_unfounded_hints(activity, session),
             *find_untested_prohibitions(activity),
             *find_unchecked_values(activity, session, tools[0]),
         ]

@@ -26,6 +26,8 @@ goals.resource = { id = "httpd", meta.migration-threshold.min = 4 }
 STANDBY = 'wrong.a = ["crm resource meta httpd set migration-threshold 2", { standby = "node2" }]\n'
 CAUTION = 'cautions = { text = "Leave it online.", node.state = "online" }\n'
 PROHIBITION = 'text = "Set the threshold to 2, and leave node2 online."\n'
+TWO_GOALS = 'goals = [{ runs = "web" }, { resource = { id = "httpd", meta.migration-threshold = 2 } }]\n'
+EXERCISE = 'title = "Limit"\nsetup = "tutorial"\n'
 FIVE = 'wrong.a = "crm resource meta httpd set migration-threshold 5"\n'
 
 
@@ -47,6 +49,9 @@ def verify(changes: str) -> None:
         (CAUTION + STANDBY.replace("wrong", "alternatives"), "caution"),
         (FIVE + 'repairs.a = "crm configure delete httpd"', "^repairs.a: .*fails"),
         (FIVE + 'repairs.a = "crm_mon -1"', "^repairs.a: .*still the same"),
+        (TWO_GOALS + 'hints = "Set it."', "^hints: .*belongs to no goal"),
+        (TWO_GOALS.replace('runs = "web"', 'runs = "web", needs = 2'), "needs: .*only the goals above"),
+        (EXERCISE + 'misconceptions.a = { hint = "Set it.", unmet = [1] }', "^misconceptions.a: this holds before"),
         (FIVE + 'repairs.a = "start over"', "^repairs.a: .*neither Start over nor Undo"),
     ],
 )

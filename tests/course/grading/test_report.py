@@ -60,7 +60,7 @@ def write_class(folder: Path) -> None:
 def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> None:
     write_class(tmp_path)
     report = grade_submissions(tmp_path)
-    first = [TASK, "no extra location constraints remain", 9, 23, "move-without-clear"]
+    first = [TASK, "only the original location constraint remains", 9, 23, "move-without-clear"]
     assert report.unmet_goals().iloc[0].tolist() == first
     assert report.wrong_answers().values.tolist() == [
         ["pkill -9 httpd", "Where will httpd run?", "node1", "node2", 20, 30]

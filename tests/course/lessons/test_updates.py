@@ -72,6 +72,12 @@ def test_task_is_asked_again_only_if_its_meaning_changed(
     assert [cell["id"] for cell in cells if NOTE_KEY in cell["metadata"]] == asked
 
 
+def test_passed_task_is_not_asked_again_if_its_goals_change(lesson: Notebook, saved: Notebook) -> None:
+    saved["metadata"]["hasim_record"] = NotebookRecord(answers={"done:01-failover:kill-2": True}).to_json()
+    changed = {"failover/kill": {**get_table("failover/kill"), "goals": [{"served": {}}]}}
+    assert merge_lesson(saved, lesson, changed).notebook["cells"] == saved["cells"]
+
+
 @pytest.mark.parametrize("change", [{"source": "exercise('other')"}, {"id": "other"}])
 def test_attempt_in_an_output_survives_its_cell(lesson: Notebook, saved: Notebook, change: dict[str, str]) -> None:
     record = NotebookRecord(attempts={"failover/bring-back": "passed"})

@@ -99,7 +99,7 @@ def test_open_step_is_the_same_after_a_restart(tmp_path: Path) -> None:
         lesson.run_source("added", f"%%on node1\ncrm configure {device}")
         panel.card.click("hint")
         html = panel.card.html
-        assert html.index("rejects the username or password") < html.index("also needs a delay")
+        assert html.index("rejects the username or password") < html.index("device takes ip, username")
         assert "it needs a fence device" not in html
     with open_kernel(cells, autosave=tmp_path) as lesson:
         lesson.run("start")

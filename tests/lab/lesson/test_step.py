@@ -439,6 +439,19 @@ def test_hints_appear_one_at_a_time(lesson: LessonKernel) -> None:
 
 
 @pytest.mark.slow
+def test_hints_of_the_next_goal_wait_for_another_click() -> None:
+    with open_kernel(read_code_cells("en", "06-failure-handling")) as lesson:
+        lesson.run("start")
+        panel, _ = open_step(lesson, "policy")
+        panel.card.click("hint")
+        assert panel.card.html.count("Hint:") == 1
+        type_commands(lesson.board, "node1", "crm resource meta httpd set migration-threshold 2")
+        assert "Hint:" not in panel.card.html
+        panel.card.click("hint")
+        assert "says how long a failure counts" in panel.card.html
+
+
+@pytest.mark.slow
 def test_show_me_solves_step_after_a_wrong_attempt(lesson: LessonKernel) -> None:
     panel, _ = open_step(lesson, "kill-2")
     lesson.board.standby("node1")
