@@ -23,6 +23,7 @@ from hasim.i18n import translate
 from hasim.i18n.display import truncate
 from hasim.replay.files.autosave_journal import (
     ATTEMPT_KEY,
+    EDITION_KEY,
     FIRST_ANSWER_KEY,
     RESULT_KEY,
     REVISION_KEY,
@@ -112,6 +113,8 @@ class SessionGrade:
         The number of hints that the learner asked for. This does not affect `points`.
     unmet_goals : tuple of (int, str)
         The number, counted from 1, and the description of each unmet goal of a task.
+    untested_goals : tuple of int
+        The numbers of the unmet goals that were not tested, because they depend on an earlier one.
     answer, answer_label : str
         The answer to a question, and the label of that choice.
     title, question : str
@@ -155,6 +158,7 @@ class SessionGrade:
     uses_solution: bool = False
     hints: int = 0
     unmet_goals: tuple[tuple[int, str], ...] = ()
+    untested_goals: tuple[int, ...] = ()
     answer: str = ""
     answer_label: str = ""
     title: str = ""
@@ -407,7 +411,9 @@ def _grade_replay(
 
 
 def _detect_tools(session: Session) -> str:
-    """Return the tool in whose terms the hints are worded. A session file does not name the lesson's edition."""
+    """Return the tool in whose terms the hints are worded. Only the answer to a quiz names the lesson's edition."""
+    if session.replay.header.get(EDITION_KEY) == "pcs":
+        return "pcs"
     uses_pcs = any(program.name == "pcs" for step in session.history for program in step.programs)
     return "pcs" if uses_pcs else "crm"
 
@@ -453,6 +459,7 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
     return replace(
         grade,
         unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
+        untested_goals=result.untested,
         actions=tuple(islice(_describe_actions(session.history), MAX_ACTIONS)),
     )
 
@@ -477,15 +484,8 @@ def _add_answer(grade: SessionGrade, quiz: Question, answer: str, header: Table,
 
 def _list_advice(exercise: Activity, session: Session, result: ExerciseResult, lang: str) -> tuple[str, ...]:
     """Return what Check says, followed by the hints that stop short of the solution."""
-    texts = [result.hint]
-    if isinstance(exercise, Task):
-        incident = exercise.incident
-        if not incident:
-            texts += [goal.explain(session, lang) for goal in exercise.goals if not goal.examine(session, lang).met]
-        elif not exercise.is_exam:
-            stages_before_fix = incident.hint_stages[:-1]
-            texts += [incident.format_hint(stage, lang) for stage in stages_before_fix]
-    return tuple(shorten(text, MAX_ADVICE_CHARACTERS) for text in dict.fromkeys(texts) if text)
+    texts = exercise.list_advice(session, result, lang) if isinstance(exercise, Task) else [result.hint]
+    return tuple(shorten(text, MAX_ADVICE_CHARACTERS) for text in texts if text)
 
 
 def _compute_partial_points(task: Task, session: Session, result: ExerciseResult, max_points: int) -> float:

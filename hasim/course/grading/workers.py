@@ -112,6 +112,7 @@ def _stop_worker(worker: subprocess.Popen[bytes]) -> None:
 def _parse_grade(output: bytes) -> SessionGrade:
     """Parse the JSON output of a worker, restoring the tuples and the enum."""
     grade = SessionGrade(**json.loads(output))
+    grade = replace(grade, untested_goals=tuple(grade.untested_goals))
     unmet_goals = tuple((number, text) for number, text in grade.unmet_goals)
     actions = tuple(grade.actions)
     advice = tuple(grade.advice)

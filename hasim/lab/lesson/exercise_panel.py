@@ -41,7 +41,7 @@ from hasim.lab.widgets.card import (
     render_verdict,
     render_warnings,
 )
-from hasim.replay.files.autosave_journal import ATTEMPT_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
+from hasim.replay.files.autosave_journal import ATTEMPT_KEY, EDITION_KEY, FIRST_ANSWER_KEY, RESULT_KEY, REVISION_KEY
 from hasim.replay.log.inputs import SOLUTION_KEY, format_session_file, parse_input, parse_session_file
 from hasim.replay.sandbox import resolve_inputs
 from hasim.session import Session
@@ -161,7 +161,10 @@ def _describe_first_answer(quiz: Question, lang: str) -> str:
 
 def keep_first_answer(quiz: Activity, header: Mapping[str, Any], answer: str) -> None:
     """Freeze an answer unless the quiz already has one. `header` is that of a session of the quiz."""
-    RECORD.keep_attempt(identify_attempt(quiz), format_session_file({**header, FIRST_ANSWER_KEY: answer}, ()))
+    frozen = {**header, FIRST_ANSWER_KEY: answer}
+    if quiz.text.tools != "crm":  # The feedback page quotes the question.
+        frozen[EDITION_KEY] = quiz.text.tools
+    RECORD.keep_attempt(identify_attempt(quiz), format_session_file(frozen, ()))
 
 
 class ExercisePanel:
@@ -513,6 +516,7 @@ class ExercisePanel:
         """Store the first answer in the session, so that it also counts if only the session file is submitted."""
         if self.is_graded and (first := get_first_answer(self.exercise)):
             self.session.replay.set_metadata(FIRST_ANSWER_KEY, first)
+            self.session.replay.set_metadata(EDITION_KEY, _read_frozen_header(self.exercise).get(EDITION_KEY))
 
     def play(self) -> None:
         """Rewind and apply a quiz's inputs to show what happens."""

@@ -18,6 +18,8 @@ from hasim.replay.scenarios.editions import RULES_KEY
 
 FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""
+EDITION_KEY = "edition"
+"""The header key of the tool, such as "pcs", in whose terms a quiz was asked. It is absent for crmsh."""
 ATTEMPT_KEY = "attempt"
 """The header key of the help that a learner has had: the number of hints, and whether the solution was shown."""
 RESULT_KEY = "verdict"
@@ -33,7 +35,16 @@ VERSION_KEY = "version"
 REVISION_KEY = "revision"
 """The header key of the revision of the exercise with which an attempt began."""
 STAMP_KEYS = (VERSION_KEY, REVISION_KEY, RULES_KEY)
-LEARNER_KEYS = ("answer", OPEN_STEP_KEY, ACCEPTED_KEY, WARNED_KEY, FIRST_ANSWER_KEY, ATTEMPT_KEY, RESULT_KEY)
+LEARNER_KEYS = (
+    "answer",
+    OPEN_STEP_KEY,
+    ACCEPTED_KEY,
+    WARNED_KEY,
+    FIRST_ANSWER_KEY,
+    EDITION_KEY,
+    ATTEMPT_KEY,
+    RESULT_KEY,
+)
 """Header keys for a learner's answers and results, which do not affect the initial world."""
 
 

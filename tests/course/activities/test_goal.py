@@ -5,7 +5,7 @@ import tomllib
 import pytest
 
 from hasim import Session
-from hasim.course import TaskAttempt, load_task
+from hasim.course import TaskAttempt, grade_session, load_task
 from hasim.course.activities.factory import build_task
 from hasim.course.activities.task import list_observations
 from hasim.course.authoring.schema import compile_activity
@@ -125,3 +125,10 @@ def test_card_says_why_an_agent_fails_its_test(stop: str, observation: str) -> N
     path = "/usr/lib/ocf/resource.d/local/Worker"
     attempt.session.run("node2", f"sed -i 's#^worker_stop() {{#&\\n{stop}; return#' {path}")
     assert observation in attempt.check().hint
+
+
+@pytest.mark.slow
+def test_grade_names_the_goals_that_were_not_tested() -> None:
+    attempt = load_task("project/acceptance")
+    attempt.session.run("node1", "hostname")
+    assert grade_session("taro", attempt.session.dumps()).untested_goals == (7,)
