@@ -1,6 +1,7 @@
 """Tests that the hints of a task respond to the learner's attempt."""
 
 import re
+from dataclasses import replace
 from functools import cache
 from itertools import permutations
 from typing import Any, NamedTuple
@@ -8,8 +9,9 @@ from typing import Any, NamedTuple
 import pytest
 
 from hasim.course import ExerciseResult, TaskAttempt, load_task
-from hasim.course.lessons.registry import list_ids
-from hasim.course.solutions import is_wait, list_items
+from hasim.course.activities.goal import link_goals
+from hasim.course.lessons.registry import list_ids, load_step
+from hasim.course.solutions import is_wait
 from hasim.replay.sandbox import simulate
 
 pytestmark = pytest.mark.slow
@@ -133,7 +135,11 @@ def test_hint_names_a_full_width_space(lang: str) -> None:
 
 
 def test_command_that_shows_a_ban_runs_in_the_partition_that_has_it() -> None:
-    attempt = attempt_task("quorum/run-alone", {"at": "node2", "run": "crm resource ban web node2"})
+    ban = {"at": "node2", "run": "crm resource ban web node2"}
+    attempt = attempt_task("quorum/run-alone", ban)
+    # The first goal is to take node2 out of the cluster, which the ban does not explain.
+    task = replace(attempt.exercise, goals=link_goals(attempt.exercise.goals[-1:]))
+    attempt = TaskAttempt(task, attempt.session)
     advice = re.search(r"To see this, run `(.+)` on (\w+)\.$", attempt.check().hint)
     assert advice
     assert "cli-ban-web-on-node2" in attempt.session.run(advice[2], advice[1]).stdout
@@ -141,7 +147,7 @@ def test_command_that_shows_a_ban_runs_in_the_partition_that_has_it() -> None:
 
 def test_right_command_at_the_wrong_time_is_not_blamed_on_its_node() -> None:
     hint = attempt_task("maintenance/rolling-reboot", "crm node standby node2").check().hint
-    assert "Click Start over. Before you reboot node2, make sure that node1 is online" in hint
+    assert "click Start over. A reboot is safe only after the website has finished moving" in hint
 
 
 @pytest.mark.exhaustive(sample=1)
@@ -174,7 +180,7 @@ def test_lookup_in_the_first_hint_shows_what_the_task_leaves_out(name: str, tool
         "screens/standby": "Current DC: node1",
     }
     attempt = attempt_task(name)
-    hint = list_items(attempt.exercise.variant["hints"], "en", tools)[0]
+    hint = load_step(name, tools).list_hints("en")[0]
     (command,) = re.findall("`(.*?)`", hint)
     assert re.search(expected[name], attempt.session.run("node1", command).stdout)
 
@@ -280,7 +286,7 @@ def test_setting_that_the_task_requires_is_not_blamed() -> None:
 
 def test_opaque_goal_does_not_give_the_answer_away() -> None:
     result = attempt_task("maintenance/dry-run", *list_solution("maintenance/dry-run")[:-1]).check()
-    assert [met for _, met in result.goals] == [True, True, False]
+    assert [met for _, met in result.goals] == [True, True, True, False]
     assert "constraint" not in result.hint
 
 

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.exhaustive(sample=1)
-@pytest.mark.parametrize(("lang", "hint"), [("en", "run a cleanup"), ("ja", "クリーンアップが必要")])
+@pytest.mark.parametrize(("lang", "hint"), [("en", "but a cleanup does"), ("ja", "クリーンアップが必要")])
 def test_task_shows_goals_and_hint(lang: str, hint: str) -> None:
     panel = exercise("failover/bring-back", lang=lang)
     assert (panel.card.html.count("○"), "check" in panel.card.actions) == (5, False)
