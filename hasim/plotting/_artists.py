@@ -13,7 +13,7 @@ import networkx as nx
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
-from matplotlib.patches import FancyBboxPatch, PathPatch
+from matplotlib.patches import PathPatch
 from matplotlib.path import Path
 from matplotlib.transforms import Transform, TransformedPatchPath
 
@@ -35,7 +35,7 @@ from hasim.plotting._marks import (
     VertexLabel,
     format_gid,
 )
-from hasim.plotting._svg import BaselineText
+from hasim.plotting._svg import BaselineText, TooltipPatch
 
 _REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "client:", "lane")
 """The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
@@ -118,7 +118,9 @@ def _create_artist(mark: PlainMark, em: float) -> Artist:
     if isinstance(mark, Shapes):
         return PathPatch(Path.unit_rectangle(), linewidth=SHAPE_OUTLINE_EM * em, **style)
     shape = f"round,pad=0,rounding_size={mark.rounding}" if mark.rounding else "square,pad=0"
-    return FancyBboxPatch((0, 0), 0, 0, shape, linestyle=mark.style, **style)
+    patch = TooltipPatch((0, 0), 0, 0, shape, linestyle=mark.style, **style)
+    patch.tooltip = mark.tooltip
+    return patch
 
 
 def _set_position(artist: Any, mark: PlainMark) -> None:

@@ -5,7 +5,6 @@ Lengths are multiples of the font size, and y points down.
 
 from __future__ import annotations
 
-import re
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from functools import cached_property
@@ -18,7 +17,7 @@ from matplotlib.axes import Axes
 from hasim.core.cib import INFINITY
 from hasim.i18n import translate
 from hasim.i18n.display import format_duration
-from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_names, shorten_text, truncate_text, wrap_text
+from hasim.plotting._axes import SMALL_FONT_SCALE, clamp, shorten_text, wrap_text
 from hasim.plotting._block_selection import (
     EQUAL_STRETCH_EM,
     ONE_LINE_EM,
@@ -27,31 +26,31 @@ from hasim.plotting._block_selection import (
     find_needed_lanes,
     select_blocks,
 )
+from hasim.plotting._column_labels import Caption, add_overhangs, format_columns, measure_words
 from hasim.plotting._lanes import LaneChart, LaneRow, LaneSpace, format_current_count
-from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Scene, Shapes
+from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, list_tooltip_marks
+from hasim.plotting._row_names import RowNames
 from hasim.plotting._time_chart import (
-    MAX_NAME_EM,
     NAME_GAP_EM,
     PADDING_EM,
     SYMBOL_EM,
     KeyEntry,
     format_total,
     measure_label,
-    shorten_node_names,
 )
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep, list_boundaries
 from hasim.views.cluster import ClusterView
 from hasim.views.labels import join_with_commas
 from hasim.views.timeline_blocks import Lane, ServiceBlock
-from hasim.views.timeline_columns import OTHER_SYMBOL, StepLabel, label_steps
+from hasim.views.timeline_columns import OTHER_SYMBOL, SETUP_VERB, label_steps
+from hasim.views.timeline_labels import ColumnLabel
 from hasim.views.timeline_scale import ColumnScale, list_reactions
-from hasim.views.timeline_series import Outage, name_strip
+from hasim.views.timeline_series import Outage
 
-_MIN_COLUMN_EM, _MIN_WORD_COLUMN_EM, _MAX_WORD_EM, _WORD_GAP_EM = 1.2, 2.6, 10, 0.35
-_MAX_MEMBER_EM, _DURATION_EM, _MIN_OUTAGE_EM, _MIN_THIN_COLUMN_EM = 4.5, 3.1, 1.3, 2.4
+_MIN_SYMBOL_COLUMN_EM, _MIN_THIN_COLUMN_EM, _DURATION_EM, _MIN_OUTAGE_EM, _SPARE_EM = 2.6, 2.4, 3.1, 1.3, 0.4
 _STRIP_EM, _MAX_EXTRA_STRIP_EM, _MAX_GAP_EM = 1.45, 0.5, 0.5
-_MAX_STRETCH_EM, _MAX_PLAIN_STRETCH_EM = EQUAL_STRETCH_EM + 1, EQUAL_STRETCH_EM - 1.2
+_MAX_STRETCH_EM, _MAX_PLAIN_STRETCH_EM = EQUAL_STRETCH_EM + 6, EQUAL_STRETCH_EM + 2
 """The limits of the stretch with fail counts, and without them."""
 _WIDE_STRETCH_EM, _MEDIUM_STRETCH_EM, _CROWDED_STRETCH_EM = 7, 5.5, 3.2
 """The stretch of a figure whose height is free: with few lanes, with more, and with many that have failures."""
@@ -60,8 +59,8 @@ _FULL_OUTAGE_COLUMNS, _FULL_OUTAGE_SECONDS = 0.48, 5
 """The width of the longest outage, unless it is shorter than this time."""
 _BRIEF_OUTAGE_EM, _MAX_BRIEF_OUTAGE_COLUMNS = 0.3, 0.12
 """The least width of an outage, and its limit in a narrow column."""
-_MAX_LABEL_LINES: Final = 5
-_MAX_SHARED_COLUMN_EM, _MAX_ENTRY_ROWS = 20, 2.5
+_RUN_GAP_EM: Final = 0.35
+"""The room for the rule above a caption that several columns share."""
 _KEY_ORDER: Final = ("verb", "key")
 type _Bars = tuple[ServiceBlock, list[Outage]]
 """A block and its outages in the unit of the x axis."""
@@ -73,42 +72,6 @@ class _BlockRows(NamedTuple):
     top: float
     bottom: float
     lanes: tuple[LaneRow, ...]
-
-
-def name_lanes(nodes: Sequence[str], blocks: Sequence[ServiceBlock]) -> dict[tuple[str, str], str]:
-    """Return the name of each (primitive, node) lane, with its member if the title leaves that open."""
-    node_names = shorten_node_names(nodes)
-    names = {}
-    has_several = sum(bool(block.lanes) for block in blocks) > 1
-    for block in blocks:
-        is_ambiguous = len(block.members) > 1 and (has_several or block.shows_several_members)
-        members = shorten_names(block.members, _MAX_MEMBER_EM, SMALL_FONT_SCALE) if is_ambiguous else {}
-        for lane in block.lanes:
-            # Beside the lane of another member, an unnamed one would seem to be the whole service.
-            is_named = block.has_failed or block.shows_several_members
-            member = members.get(lane.resource, "") if is_named else ""
-            names[lane.resource, lane.node] = f"{member} {node_names[lane.node]}".strip()
-    return names
-
-
-def _name_blocks(blocks: Sequence[ServiceBlock], lang: str) -> dict[str, str]:
-    """Return the name to the left of each strip."""
-    if len(blocks) == 1:
-        name = name_strip(blocks[0].client.service, lang)
-        name = blocks[0].name if name == blocks[0].service else name
-        return {blocks[0].name: shorten_text(name, MAX_NAME_EM, SMALL_FONT_SCALE)}
-    names = [block.name for block in blocks if block.has_strip]
-    return shorten_names(names, MAX_NAME_EM, SMALL_FONT_SCALE, bold=True)
-
-
-def measure_names(nodes: Sequence[str], blocks: Sequence[ServiceBlock], lang: str) -> float:
-    """Return the width of the names to the left of the blocks, or of any one of them on a page of its own."""
-    widths = [measure_label(name) for name in name_lanes(nodes, blocks).values()]
-    widths += [measure_label(name, bold=len(blocks) > 1) for name in _name_blocks(blocks, lang).values()]
-    for block in blocks:
-        if block.has_strip:
-            widths += map(measure_label, _name_blocks([block], lang).values())
-    return max([3, *widths]) + NAME_GAP_EM + 0.05
 
 
 def _format_last(seconds: float, lang: str) -> str:
@@ -137,77 +100,17 @@ def _choose_stretch(blocks: Sequence[ServiceBlock]) -> float:
     return _MEDIUM_STRETCH_EM if failed_count <= _MANY_FAILED_LANES else _CROWDED_STRETCH_EM
 
 
-def measure_height(blocks: Sequence[ServiceBlock]) -> float:
+def measure_height(blocks: Sequence[ServiceBlock], names: RowNames) -> float:
     """Return a height at which the key and all lanes have ample room."""
     stretch = _choose_stretch(blocks)
     lanes = sum(RowHeights().measure_lane(lane, stretch) for block in blocks for lane in block.lanes)
-    return 1.5 * LINE_HEIGHT + len(blocks) * (_STRIP_EM + _MAX_EXTRA_STRIP_EM) + lanes
+    strips = len(blocks) * (_STRIP_EM + _MAX_EXTRA_STRIP_EM)
+    return 1.5 * LINE_HEIGHT + len(names.headings) * ONE_LINE_EM + strips + lanes
 
 
-def label_columns(steps: Sequence[TimelineStep], nodes: Sequence[str], lang: str) -> list[StepLabel]:
-    """Return the label of each step, with the names that the lanes have for the nodes."""
-    return label_steps(steps, lang, shorten_node_names(nodes))
-
-
-def measure_column(labels: Sequence[StepLabel]) -> float:
-    """Return the least width of a column, in which each label has its symbol or else its verb."""
-    words = [word for label in labels if not label.symbol for word in label.verb.split()]
-    widths = [measure_label(word) + _WORD_GAP_EM + 0.01 for word in words]
-    widths += [measure_label(text) + 0.1 for label in labels for text in (label.symbol, label.repeats)]
-    return max([_MIN_COLUMN_EM, *widths])
-
-
-def count_fitting(sides: Sequence[Sequence[StepLabel]], width: float, start: float = 1) -> int:
-    """Return how many of the last columns fit into a width, after `start` columns for the state before them.
-
-    `sides` has the labels of each chart that shares the columns. The last column always counts.
-    """
-    column = 0.0
-    for count, labels in enumerate(reversed(list(zip(*sides, strict=True))), 1):
-        column = max(column, measure_column(labels))
-        if (count + start) * column > width:
-            return max(count - 1, 1)
-    return len(sides[0])
-
-
-def measure_words(labels: Sequence[StepLabel]) -> float:
-    """Return the width of a column in which every label has its words."""
-    verbs = [word for label in labels for word in (*label.verb.split(), label.repeats)]
-    parts = [part for label in labels for text in label.details for part in _split_at_hyphens(text)]
-    details = [min(measure_label(part), _MAX_WORD_EM) for part in parts]
-    # The label of several actions must wrap into the lines under a column, of which few are full.
-    wrapped = [min(measure_label(label.verb) / (_MAX_LABEL_LINES - 2), _MAX_SHARED_COLUMN_EM) for label in labels]
-    return max([_DURATION_EM + _MIN_OUTAGE_EM, *details, *wrapped, *map(measure_label, verbs)]) + 2 * _WORD_GAP_EM
-
-
-def format_column(label: StepLabel, width: float, max_lines: int = _MAX_LABEL_LINES) -> list[str]:
-    """Return the lines under a column: the verb or else its symbol, followed by the details that fit."""
-    room = width - _WORD_GAP_EM
-    lines = wrap_text(f"{label.verb} {label.repeats}", room, SMALL_FONT_SCALE)
-    is_too_wide = any(measure_label(word) > room for word in label.verb.split())
-    if label.symbol and (is_too_wide or len(lines) > max_lines):
-        lines = list(filter(None, [label.symbol, label.repeats]))
-    elif is_too_wide:  # The user has zoomed out or narrowed the Axes.
-        return [OTHER_SYMBOL]
-    if width < _MIN_WORD_COLUMN_EM:
-        return lines
-    for text in label.details:
-        if lines[0] != label.symbol and measure_label(f"{lines[-1]} {text}") <= room - _WORD_GAP_EM:
-            lines[-1] += f" {text}"
-            continue
-        parts = [""]
-        for part in _split_at_hyphens(text):
-            if parts[-1] and measure_label(parts[-1] + part) > room:
-                parts.append("")
-            parts[-1] += part
-        if len(lines) + len(parts) <= max_lines and max(map(measure_label, parts)) <= room:
-            lines += parts
-    return lines
-
-
-def _split_at_hyphens(text: str) -> list[str]:
-    """Return the parts of a name such as "no-quorum-policy" that may go on separate lines."""
-    return re.split(r"(?<=-)(?=.)", text) if measure_label(text) > MAX_NAME_EM else [text]
+def measure_full_column(labels: Sequence[ColumnLabel]) -> float:
+    """Return the width of a column in which every label has its words, and every outage its length."""
+    return max(_DURATION_EM + _MIN_OUTAGE_EM + _SPARE_EM, measure_words(labels)) + _SPARE_EM
 
 
 class BlockChart(LaneChart):
@@ -224,6 +127,8 @@ class BlockChart(LaneChart):
         lang: str,
         blocks: Sequence[ServiceBlock],
         steps: Sequence[TimelineStep] | None,
+        labels: Sequence[ColumnLabel],
+        names: RowNames,
         *,
         end: float = inf,
         indent: float = 0,
@@ -234,8 +139,8 @@ class BlockChart(LaneChart):
         self.steps = self.list_visible_steps() if steps is None else steps
         self.times = [step.time for step in self.steps]
         self.boundaries = list_boundaries(self.steps)
-        self.labels = label_columns(self.steps, timeline.nodes, lang)
-        self.all_blocks = self.blocks = tuple(blocks)
+        self.labels = labels
+        self.all_blocks = self.blocks = tuple(map(names.sort_lanes, blocks))
         self.selected = selected
         self.has_counts = any(block.needs_fail_counts for block in blocks)
         self._reactions = list_reactions(blocks, timeline.start, self.boundaries) if self.has_columns else []
@@ -246,12 +151,11 @@ class BlockChart(LaneChart):
         self.heights = RowHeights()
         self.stretch = 0.0
         """The room that the rows get; see `RowHeights.measure_lane`."""
-        self.label_lines = _MAX_LABEL_LINES if not ax.axison else 0
-        """The most lines under a column, or 0 if the Axes has tick labels instead."""
-        self._names = _name_blocks(blocks, lang)
-        self._lane_names = name_lanes(timeline.nodes, blocks)
-        self._column_lines: dict[int, dict[int, list[str]]] = {}
-        self._label_heights: dict[int, float] = {}
+        self.has_labels = not ax.axison
+        """Whether the chart writes the labels of its columns. Otherwise, they are the tick labels of the Axes."""
+        self._is_low = False
+        self._names = names
+        self._captions: dict[bool, list[Caption]] = {}
         self._converted: dict[ServiceBlock, _Bars] = {}
         self._block_marks: dict[object, list[Mark]] = {}
 
@@ -295,44 +199,42 @@ class BlockChart(LaneChart):
 
     # The key and the rows
 
-    def format_columns(self) -> dict[int, list[str]]:
-        """Return the lines under each visible column that has a step."""
-        max_lines = self.label_lines or _MAX_LABEL_LINES
-        if max_lines not in self._column_lines:  # Fitting the rows asks many times.
+    @property
+    def captions(self) -> list[Caption]:
+        """The captions of the visible columns, with the numbers of these."""
+        if self._is_low not in self._captions:  # Fitting the rows asks many times.
             left, right, _, _ = self.scale
-            visible = {x: label for x, label in enumerate(self.labels, 1) if left <= x <= right and label.verb}
-            lines = {label: format_column(label, self.scale.unit, max_lines) for label in set(visible.values())}
-            self._column_lines[max_lines] = {x: lines[label] for x, label in visible.items()}
-        return self._column_lines[max_lines]
+            visible = [x for x in range(1, len(self.labels) + 1) if left <= x <= right]
+            labels = [self.labels[x - 1] for x in visible]
+            captions = format_columns(labels, self.scale.unit, is_low=self._is_low, shares=self.has_labels)
+            if self.has_labels and not self._is_low:
+                captions = add_overhangs(labels, captions, self.scale.unit, self.width - self.margin_x)
+            numbered = [each._replace(first=visible[each.first], last=visible[each.last]) for each in captions]
+            self._captions[self._is_low] = numbered
+        return self._captions[self._is_low]
 
-    def _format_last_step(self) -> list[str]:
-        """Return the words of the last step for the margin, if its column has only its symbol or is too narrow."""
-        own_lines = self.format_columns().get(len(self.labels))
-        if not own_lines:
-            return []
-        label = self.labels[-1]
-        if own_lines[0] != label.symbol:
-            if self.scale.unit >= _MIN_WORD_COLUMN_EM or not label.details:
-                return []
-            label = StepLabel(OTHER_SYMBOL, label.details[0], details=label.details[1:])  # They follow the verb.
-        lines = format_column(label, self.width - self.margin_x + _WORD_GAP_EM, min(self.label_lines, 3))
-        return [] if lines[0] == label.symbol else lines
+    @property
+    def column_lines(self) -> dict[int, tuple[str, ...]]:
+        """The lines of the caption of each column that has one."""
+        return {x: each.lines for each in self.captions for x in range(each.first, each.last + 1)}
 
-    def _list_symbol_key(self) -> list[KeyEntry]:
-        """Return an entry for each symbol that has no word under it, with the lengths of the waits."""
+    @property
+    def has_all_verbs(self) -> bool:
+        """Whether every column has a caption."""
+        return len(self.column_lines) == len(self.labels)
+
+    def _list_step_key(self) -> list[KeyEntry]:
+        """Return the entries for the symbols of a time axis, or for the lengths of the waits that have no room."""
         if not self.has_columns:
             return self.count_symbols(self.steps) if self.list_symbol_rows(self.steps) else []
-        lengths: dict[str, list[str]] = {}
-        for x, lines in self.format_columns().items():
-            label = self.labels[x - 1]
-            hidden = [text for text in label.details if self.steps[x - 1].seconds and text not in " ".join(lines)]
-            has_margin_words = x == len(self.labels) and self._format_last_step()
-            if (lines[0] in (label.symbol, OTHER_SYMBOL) and not has_margin_words) or hidden:
-                lengths.setdefault(f"{label.symbol or OTHER_SYMBOL} {label.verb}", []).extend(hidden)
-        texts = [f"{verb} {join_with_commas(details, self.lang)}".strip() for verb, details in lengths.items()]
-        # The words of a shared column can take several rows, but must leave room for the chart.
-        texts = [truncate_text(text, _MAX_ENTRY_ROWS * self.key_width, SMALL_FONT_SCALE) for text in texts]
-        rows = [row for text in texts for row in wrap_text(text, self.key_width, SMALL_FONT_SCALE)]
+        verb = ""
+        lengths = []
+        for x, lines in self.column_lines.items():
+            if self.steps[x - 1].seconds:
+                verb, (length,) = self.labels[x - 1].wordings[0]
+                lengths += [] if length in " ".join(lines) else [length]
+        text = f"{verb}: {join_with_commas(lengths, self.lang)}" if lengths else ""
+        rows = wrap_text(text, self.key_width, SMALL_FONT_SCALE)
         return [KeyEntry(row, color=self.palette.text, gid="verb") for row in rows]
 
     def list_notes(self) -> list[KeyEntry]:
@@ -370,7 +272,7 @@ class BlockChart(LaneChart):
         down = translate("plot.down", self.lang)
         if any(label.gid == "status" and down in label.text for label in labels):
             named.add(down)
-        return self._list_symbol_key() + [entry for entry in entries if not named.issuperset(entry.text.split(" / "))]
+        return self._list_step_key() + [entry for entry in entries if not named.issuperset(entry.text.split(" / "))]
 
     @cached_property
     def _tall_strips(self) -> set[str]:
@@ -383,13 +285,11 @@ class BlockChart(LaneChart):
 
     def fit(self, height: float) -> None:
         """Keep the blocks and lanes that fit into a height. The details of labels and the lanes' heights give way."""
-        self.heights = RowHeights(tall_strips=self._tall_strips)
+        self.heights = RowHeights(tall_strips=self._tall_strips, headings=self._names.headings)
 
         def is_crowded() -> bool:
             return self.heights.measure_blocks(self.all_blocks) + self.measure_labels() > height
 
-        while self.label_lines > 2 and is_crowded():
-            self.label_lines -= 1
         self._select_blocks(height)
         if not is_crowded():
             return
@@ -398,8 +298,8 @@ class BlockChart(LaneChart):
         is_wide = self.scale.unit >= _MIN_THIN_COLUMN_EM or not self.has_columns
         least = (thin if is_wide else self.heights).measure_blocks(self.all_blocks)
         can_show_all = len(self.all_blocks) == 1 and least + min(self.measure_labels(), LINE_HEIGHT + 0.1) <= height
-        if self.label_lines > 1 and (can_show_all or self.hides_events):
-            self.label_lines = 1
+        if self.has_labels and (can_show_all or self.hides_events):
+            self._is_low = True
             self._select_blocks(height)
         if is_wide and is_crowded() and (can_show_all or self.hides_events):
             self.heights = thin
@@ -427,7 +327,7 @@ class BlockChart(LaneChart):
         More symbols would look like more actions.
         """
         by_node: dict[str, tuple[Lane, str]] = {}
-        actions = step.commands or [step]
+        actions = () if step.verb == SETUP_VERB else step.commands or [step]
         for action, label in zip(actions, label_steps(actions, self.lang), strict=True):
             for block in blocks:
                 for lane in block.find_lanes(action, self.timeline.resources):
@@ -438,7 +338,7 @@ class BlockChart(LaneChart):
         """Return the largest stretch at which the blocks fit into `height`."""
         if height == inf:
             return min(_choose_stretch(self.blocks), _MEDIUM_STRETCH_EM)
-        height -= self.measure_labels()
+        height -= self.measure_labels() + sum(map(self.heights.measure_headings, self.blocks))
         lanes = [lane for block in self.blocks for lane in block.lanes]
 
         def measure_rows(tenths: int) -> float:
@@ -446,7 +346,7 @@ class BlockChart(LaneChart):
             return strips + sum(self.heights.measure_lane(lane, tenths / 10) for lane in lanes)
 
         limit = _MAX_STRETCH_EM if self.has_counts else _MAX_PLAIN_STRETCH_EM
-        tenths = range(round(10 * (limit if self.label_lines else height + ROOMY_LANE_EM)))
+        tenths = range(round(10 * (limit if self.has_labels else height + ROOMY_LANE_EM)))
         return max(0, bisect_right(tenths, height, key=measure_rows) - 1) / 10
 
     def _measure_strip(self, block: ServiceBlock, stretch: float) -> float:
@@ -457,6 +357,7 @@ class BlockChart(LaneChart):
         """Set the `rows` from `top` downward, and their `bottom`."""
         self.rows = []
         for block in self.blocks:
+            top += self.heights.measure_heading(block)
             height = self._measure_strip(block, self.stretch)
             # A strip is closer to its own lanes than to the rows above it.
             margin = clamp((height - ONE_LINE_EM) / 3, 0.1, 0.3)
@@ -465,6 +366,8 @@ class BlockChart(LaneChart):
             self.bottom = top
             lanes = []
             for lane in block.lanes:
+                if _is_first_of_member(block, lane):
+                    top += self.heights.measure_heading(block, lane.resource)
                 height = self.heights.measure_lane(lane, self.stretch)
                 self.bottom = top + height - min(height / 9, _MAX_GAP_EM)
                 lanes.append(LaneRow(top, self.bottom))
@@ -504,8 +407,7 @@ class BlockChart(LaneChart):
         for final, lane, row in zip(block.lanes, shown.lanes, rows.lanes, strict=True):
             space = LaneSpace(row)
             y = (row.top + row.bottom) / 2
-            name = self._lane_names[lane.resource, lane.node]
-            scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", gid="name"))
+            self._name_lane(scene, block, final, row)
             self.add_lane(scene, lane, row)
             if highest:
                 self.add_counts(space, lane, highest)
@@ -522,16 +424,33 @@ class BlockChart(LaneChart):
             scene.marks += space.marks
         return scene.marks
 
+    def _name_lane(self, scene: Scene, block: ServiceBlock, lane: Lane, row: LaneRow) -> None:
+        """Add the name of a lane, and that of its member if it stands above."""
+        text = self._names.lanes[lane.resource, lane.node]
+        label = Label(-NAME_GAP_EM, (row.top + row.bottom) / 2, text, align="right", gid="name")
+        scene.marks += [label, *list_tooltip_marks(label, lane.node)]
+        if self.heights.measure_heading(block, lane.resource) and _is_first_of_member(block, lane):
+            self._add_wide_name(scene, Label(0, row.top - ONE_LINE_EM / 2, lane.resource, gid="member"))
+
+    def _add_wide_name(self, scene: Scene, label: Label) -> None:
+        """Add a name that has a line of its own."""
+        text = shorten_text(label.text, self.key_width, SMALL_FONT_SCALE, bold=label.bold)
+        placed = label._replace(x=-self.indent, text=text, align="left")
+        scene.marks += [placed, *list_tooltip_marks(placed, label.text)]
+
     def _add_heading(self, scene: Scene, past: ServiceBlock, rows: _BlockRows, bars: _Bars) -> None:
         """Add the name of a block, and its strip with the downtime if it has one."""
         y = (rows.top + rows.bottom) / 2
         is_named = len(self.all_blocks) > 1
         gid = f"select:{past.name}" if is_named else "name"
-        if past.name not in self._names:  # It has no clients, so its name can take the place of the strip.
-            name = shorten_text(past.name, self.width, SMALL_FONT_SCALE, bold=True)
-            scene.marks.append(Label(-self.indent, y, name, align="left", bold=True, gid=gid))
+        label = Label(-NAME_GAP_EM, y, self._names.strips[past.service], align="right", bold=is_named, gid=gid)
+        if not past.has_strip:  # It has no clients, so its name can take the place of the strip.
+            self._add_wide_name(scene, label)
             return
-        scene.marks.append(Label(-NAME_GAP_EM, y, self._names[past.name], align="right", bold=is_named, gid=gid))
+        if self.heights.measure_heading(past):
+            self._add_wide_name(scene, label._replace(y=rows.top - ONE_LINE_EM / 2 - 0.1))
+        else:
+            scene.marks.append(label)
         last = self._add_strip(scene, past, bars, rows.top, rows.bottom)
         if last and past.service in self.heights.tall_strips:
             scene.marks += self.list_margin_label(y - 0.52, last, self.palette.error, "last")
@@ -542,14 +461,13 @@ class BlockChart(LaneChart):
     def _list_symbols(self, lane: Lane, row: LaneRow) -> Iterator[tuple[int, str]]:
         """Yield the column and the symbol of each step that concerned a lane, unless that is plain without it."""
         # In a thin lane, a symbol covers a part of the bar, and must leave most of the column free.
-        if not self.has_columns or self.scale.unit < (_MIN_WORD_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM):
+        if not self.has_columns or self.scale.unit < (_MIN_SYMBOL_COLUMN_EM if row.has_two_lines else 4 * SYMBOL_EM):
             return
-        for number, lines in self.format_columns().items():
+        for number, lines in self.column_lines.items():
             step, symbols = self.steps[number - 1], self._marked[number - 1]
             if step.is_quiet or lane not in symbols:
                 continue
-            has_all_words = "".join(lines).replace(" ", "") == str(self.labels[number - 1]).replace(" ", "")
-            is_named = has_all_words and step.nodes == (lane.node,)
+            is_named = step.nodes == (lane.node,) and lane.node in " ".join(lines).split()
             is_counted = not step.commands and any(
                 bisect_right(self.boundaries, time) == number for time in lane.fail_count.times
             )
@@ -567,25 +485,38 @@ class BlockChart(LaneChart):
         top = self.rows[0].top
         gaps = tuple(Rect(x, (top + self.bottom) / 2, 0.1, self.bottom - top) for x in self._grid)
         marks: list[Mark] = [Shapes(gaps, self.background, zorder=1.1, gid="gaps")] if gaps else []
-        if not self.label_lines:
-            return marks
-        for number, lines in self.format_columns().items():
-            for index, line in enumerate(lines):
-                y = self.bottom + 0.1 + (index + 0.5) * LINE_HEIGHT
-                marks.append(Label(self.scale.locate(number), y, line, gid=f"column:{number}"))
-        for index, line in enumerate(self._format_last_step()):
-            y = self.bottom + 0.1 + (index + 0.5) * LINE_HEIGHT
-            marks.append(Label(self.margin_x, y, line, align="left", gid="last-step"))
+        if self.has_labels:
+            for caption in self.captions:
+                marks += self._list_caption_marks(caption)
+        return marks
+
+    def _list_caption_marks(self, caption: Caption) -> list[Mark]:
+        """Return the lines of a caption, and a rule that ties it to its columns unless it is right under one."""
+        marks: list[Mark] = []
+        top = self.bottom + self._caption_gap
+        rule_y = self.bottom + _RUN_GAP_EM / 2
+        middle = self.scale.locate((caption.first + caption.last) / 2)
+        for row, line in enumerate(caption.lines):
+            x = middle + (caption.shift if row == len(caption.lines) - 1 else 0)
+            marks += [Label(x, top + (row + 0.5) * LINE_HEIGHT, line, gid=f"column:{caption.last}")] if line else []
+        if caption.first < caption.last:
+            left, right = self.scale.locate(caption.first - 0.4), self.scale.locate(caption.last + 0.4)
+            marks.append(Rule((left, rule_y), (right, rule_y), self.palette.muted, gid="run"))
+        upper = [each.locate(0, self.scale.unit) for each in self.captions if each.lines[0]]
+        center = (caption.first + caption.last) / 2 * self.scale.unit
+        if not caption.lines[0] and not any(left + 0.1 < center < right - 0.1 for left, right in upper):
+            marks.append(Rule((middle, rule_y), (middle, top + LINE_HEIGHT), self.palette.muted, gid="leader"))
         return marks
 
     def measure_labels(self) -> float:
         """Return the height of the labels under the columns."""
-        if not self.label_lines:
+        if not self.has_labels:
             return 0
-        if self.label_lines not in self._label_heights:
-            line_count = max(1, *map(len, [*self.format_columns().values(), self._format_last_step()]))
-            self._label_heights[self.label_lines] = line_count * LINE_HEIGHT + 0.1
-        return self._label_heights[self.label_lines]
+        return max([1, *(len(caption.lines) for caption in self.captions)]) * LINE_HEIGHT + self._caption_gap
+
+    @property
+    def _caption_gap(self) -> float:
+        return _RUN_GAP_EM if any(caption.first < caption.last for caption in self.captions) else 0.1
 
     def list_cursor(self, time: float) -> list[Mark]:
         """Return a frame around the column of a moment before the last step."""
@@ -594,6 +525,10 @@ class BlockChart(LaneChart):
             return []
         rect = self.locate_bar(number - 0.5, number + 0.5, self.rows[0].top, self.bottom)
         return [Box(rect, "none", self.palette.accent, zorder=2.6, gid="cursor")] if rect else []
+
+
+def _is_first_of_member(block: ServiceBlock, lane: Lane) -> bool:
+    return lane is next(each for each in block.lanes if each.resource == lane.resource)
 
 
 def fit_charts(

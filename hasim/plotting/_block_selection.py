@@ -25,10 +25,22 @@ class RowHeights(NamedTuple):
         The height of a lane that has fail counts. They stand above the bar, or on it in a single line.
     tall_strips : collection of str
         The services whose margin has a second line, for the length of their last outage.
+    headings : collection of (str, str)
+        The (service, member) pairs that have a line for their name. See `RowNames`.
     """
 
     count_lane: float = _TWO_LINES_EM
     tall_strips: Collection[str] = ()
+    headings: Collection[tuple[str, str]] = ()
+
+    def measure_heading(self, block: ServiceBlock, member: str = "") -> float:
+        """Return the height of the name above a block's strip, or above the lanes of a member."""
+        return ONE_LINE_EM if (block.service, member) in self.headings else 0
+
+    def measure_headings(self, block: ServiceBlock) -> float:
+        """Return the height of all names above the rows of a block."""
+        members = {"", *(lane.resource for lane in block.lanes)}
+        return sum(self.measure_heading(block, member) for member in members)
 
     def measure_strip(self, block: ServiceBlock) -> float:
         """Return the least height of a block's strip."""
@@ -44,7 +56,8 @@ class RowHeights(NamedTuple):
 
     def measure_blocks(self, blocks: Sequence[ServiceBlock]) -> float:
         """Return the least height of some blocks."""
-        return sum(self.measure_strip(block) + sum(map(self.measure_lane, block.lanes)) for block in blocks)
+        lanes = sum(self.measure_lane(lane) for block in blocks for lane in block.lanes)
+        return lanes + sum(self.measure_strip(block) + self.measure_headings(block) for block in blocks)
 
 
 def select_blocks(
@@ -60,7 +73,10 @@ def select_blocks(
     kept: dict[str, list[Lane | None]] = {}
     for block, lane in _rank_rows(ranked, marked):
         height = heights.measure_lane(lane) if lane else 0
-        height += 0 if block.service in kept else heights.measure_strip(block)
+        if block.service not in kept:
+            height += heights.measure_strip(block) + heights.measure_heading(block)
+        if lane and not any(other and other.resource == lane.resource for other in kept.get(block.service, ())):
+            height += heights.measure_heading(block, lane.resource)
         if height <= room or not kept:
             kept.setdefault(block.service, []).append(lane)
             room -= height

@@ -105,7 +105,7 @@ class Label(NamedTuple):
 
 
 class Box(NamedTuple):
-    """A filled rectangle."""
+    """A filled rectangle. On the Board, pointing at it shows its `tooltip`."""
 
     rect: Rect
     fill: str
@@ -114,6 +114,7 @@ class Box(NamedTuple):
     style: LineStyle = "-"
     zorder: float = 2
     gid: str = "box"
+    tooltip: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,6 +216,11 @@ class Shapes(NamedTuple):
 
 type PlainMark = Label | Box | Rule | Segments | Hatch | Shapes
 type Mark = PlainMark | VertexLabel | Edge
+
+
+def list_tooltip_marks(label: Label, name: str) -> list[Mark]:
+    """Return an invisible box over a label that shows the whole `name`, unless the label has it."""
+    return [] if name in label.text else [Box(label.rect, "none", zorder=4, gid=label.gid, tooltip=name)]
 
 
 def list_state_marks(box: Box, style: StateStyle) -> list[Mark]:

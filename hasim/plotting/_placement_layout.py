@@ -1,13 +1,13 @@
 """The positions and texts that all moments of a placement plot share.
 
-The resources form a column. Two nodes stand on both sides of it, and any other number on its left. The positions depend
-on which nodes and resources exist, so a failover moves nothing but edges.
+The resources form a column. Two nodes stand on both sides of it, if their names fit. Otherwise, the nodes form a
+column on its left. The positions depend on which nodes and resources exist, so a failover moves nothing but edges.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
@@ -35,6 +35,7 @@ from hasim.plotting._marks import (
     LineStyle,
     Rect,
 )
+from hasim.views.cluster import ClusterView
 from hasim.views.labels import join_with_commas
 from hasim.views.placement import RESOURCE_KINDS
 from hasim.views.states import RESOURCE_STATES
@@ -48,8 +49,10 @@ _MIN_NOTE_WIDTH, _LONG_NOTE_WIDTH, _TWO_NOTE_LINES_ROW = 5, 8.3, 3.9
 _BADGES_WIDTH = 1.9
 """The room for the letter of a partition, and as much on the other side of the centered name."""
 MAX_WIDTH = 34
-MAX_NODE_SHARE: Final = 0.27
-"""The part of the width that the name of a node may take."""
+"""The width of a graph whose names need no more."""
+_MIN_NODE_SHARE: Final = 0.27
+"""The part of the width that the name of a node keeps if not all names fit."""
+_NODE_PADDING, _RESOURCE_PADDING, _NOTE_PADDING, _MIN_ARC_WIDTH, _CAPTION_OVERHANG = 0.6, 0.5, 0.9, 1.4, 0.4
 _INSTANCE_KINDS: Final = ("duplicate", "blocked", "failed", "dead", "untracked", "pending", "promoted", "running")
 INSTANCE_STATES: Final = {kind: RESOURCE_STATES[kind] for kind in _INSTANCE_KINDS} | {
     "reported": RESOURCE_STATES["running"]
@@ -101,6 +104,44 @@ def list_instances(graph: PlacementGraph, resource: str) -> list[tuple[str, str]
 def list_kinds(edge: Mapping[str, Any], *, to_node: bool) -> list[str]:
     """Return the kinds of an edge that point to a node or, without `to_node`, those that point to a resource."""
     return [kind for kind in edge["kinds"] if (kind not in RESOURCE_KINDS) == to_node]
+
+
+class NameWidths(NamedTuple):
+    """The widths of the longest names: of a node, in a resource's box or above a group, and in a note under a node."""
+
+    node: float
+    resource: float
+    note: float
+
+    @classmethod
+    def from_views(cls, views: Sequence[ClusterView], max_characters: int | None = None) -> NameWidths:
+        """Measure the names, or their first characters."""
+        nodes = {node.name for view in views for node in view.nodes}
+        resources = {resource.id: resource for view in views for resource in view.resources}
+        groups = {resource.group for view in views for resource in view.resources if resource.group}
+
+        def measure(names: Iterable[str], scale: float = SMALL_FONT_SCALE, *, bold: bool = False) -> float:
+            return max((measure_text(name[:max_characters], scale, bold=bold) for name in names), default=0)
+
+        box_width = max(measure(resources), measure(groups) - _CAPTION_OVERHANG)
+        # A helper seldom has a note, which can then go into the footer.
+        note_width = measure(name for name, resource in resources.items() if not resource.is_helper)
+        return cls(measure(nodes, 1, bold=True), box_width, note_width)
+
+    def measure_side(self, *, has_sides: bool) -> float:
+        """Return the least width of a node with its edges and its notes."""
+        box_width = self.node + _NODE_PADDING + (0 if has_sides else _BADGES_WIDTH)
+        return max(box_width + _MIN_EDGE_SPAN, self.note + _NOTE_PADDING)
+
+    def measure_graph(self, *, has_sides: bool) -> float:
+        """Return the least width of a graph that has whole names."""
+        side = self.measure_side(has_sides=has_sides)
+        return side + self.resource + _RESOURCE_PADDING + (side if has_sides else _MIN_ARC_WIDTH) + 0.01
+
+
+def measure_least_height(node_count: int, resource_count: int) -> float:
+    """Return the height below which a graph omits nodes or resources."""
+    return max(node_count * _MIN_NODE_ROW, resource_count * _MIN_ROW) + FOOTER_HEIGHT
 
 
 def _select_nodes(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
@@ -156,7 +197,9 @@ def _format_score(score: int) -> str:
 class GraphLayout:
     """The positions, names and colors of the vertices, which all moments share."""
 
-    def __init__(self, ax: Axes, graphs: Sequence[PlacementGraph], lang: str, *, legend: bool) -> None:
+    def __init__(
+        self, ax: Axes, graphs: Sequence[PlacementGraph], widths: NameWidths, lang: str, *, legend: bool
+    ) -> None:
         self.lang = lang
         self.legend = legend
         self.palette = get_palette(ax)
@@ -169,7 +212,8 @@ class GraphLayout:
         height = self.height - FOOTER_HEIGHT
         all_nodes = list(dict.fromkeys(name for graph in graphs for name in list_nodes(graph)))
         group_of = {name: graph.nodes[name]["group"] for graph in graphs for name in list_resources(graph)}
-        self.has_sides = len(all_nodes) == 2
+        self._widths = widths
+        self.has_sides = len(all_nodes) == 2 and self._prefers_sides()
         """Whether there is one node on each side of the resources, instead of a column of nodes on the left."""
         node_capacity = 2 if self.has_sides else max(1, int(height / _MIN_NODE_ROW))
         resource_capacity = max(1, int(height / _MIN_ROW))
@@ -178,16 +222,25 @@ class GraphLayout:
         self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(group_of) - len(resources)}
         self.groups = {name: group_of[name] for name in resources}
 
-        width = min(self.width, MAX_WIDTH)
+        width = min(self.width, max(MAX_WIDTH, self._widths.measure_graph(has_sides=self.has_sides) + _MIN_EDGE_SPAN))
         self._size_nodes(nodes, width, height)
         self._size_resources(resources, width, height)
         self._arrange_columns(width)
         self._arrange_resources(resources, height)
         self._arrange_nodes(nodes, height)
 
+    def _prefers_sides(self) -> bool:
+        """Return whether two nodes fit on both sides of the resources, or would gain little from a column."""
+        needed = self._widths.measure_graph(has_sides=True)
+        return needed <= max(self.width, self._widths.measure_graph(has_sides=False) + _MIN_EDGE_SPAN)
+
     def _size_nodes(self, nodes: list[str], width: float, height: float) -> None:
         """Set the labels of the nodes and the width of their boxes, in a graph of this size."""
-        self.node_names = shorten_names(nodes, MAX_NODE_SHARE * width - 0.3, 1, bold=True)
+        side_count = 2 if self.has_sides else 1
+        # What is missing is first taken from the nodes, which often share a part of their names.
+        spare = (width - self._widths.measure_graph(has_sides=self.has_sides)) / side_count
+        name_room = max(self._widths.node + spare, _MIN_NODE_SHARE * width - 0.3)
+        self.node_names = shorten_names(nodes, name_room, 1, bold=True)
         name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
         # Two nodes stand on both sides of the resources. In a column, each box has room for its partition's letter.
         badge_width = 0 if self.has_sides else _BADGES_WIDTH
@@ -196,13 +249,16 @@ class GraphLayout:
         preferred_width = min(NOTE_WIDTH, share * width)
         if not self.has_sides and height / len(nodes) < _TWO_NOTE_LINES_ROW:  # A note takes one long line.
             preferred_width = min(_LONG_NOTE_WIDTH, 0.42 * width)
-        self._node_width = max(name_width + 0.6 + badge_width, preferred_width)
+        if self._widths.note > NOTE_WIDTH:
+            preferred_width = max(preferred_width, self._widths.note)
+        max_width = self._widths.measure_side(has_sides=self.has_sides) + spare - _MIN_EDGE_SPAN
+        self._node_width = max(name_width + _NODE_PADDING + badge_width, min(preferred_width, max_width))
 
     def _size_resources(self, resources: list[str], width: float, height: float) -> None:
         """Set the labels, font scale, line thickness and box width of the resources."""
         # Leave room for a node and its edges on the left and, with two nodes, on the right. Lengths are in ems.
         left_margin = self._node_width + _MIN_EDGE_SPAN
-        right_margin = left_margin if self.has_sides else 3
+        right_margin = left_margin if self.has_sides else _MIN_ARC_WIDTH
         room = max(4, width - left_margin - right_margin)
 
         # A crowded column gets a smaller font.
@@ -213,8 +269,11 @@ class GraphLayout:
         self.thickness = 0.7 if len(resources) * 2 > height else 1  # Thin lines are easier to follow in a crowd.
 
         self.names = shorten_names(resources, room - 0.4, self.scale)
-        self._note_names = shorten_names(resources, min(room - 0.4, left_margin - 0.5), SMALL_FONT_SCALE)
-        name_width = max((measure_text(name, self.scale) for name in self.names.values()), default=0)
+        groups = {group for group in self.groups.values() if group}
+        self.group_names = shorten_names(sorted(groups), room + _CAPTION_OVERHANG, SMALL_FONT_SCALE)
+        widths = [measure_text(name, self.scale) for name in self.names.values()]
+        widths += [measure_text(name, SMALL_FONT_SCALE) - 0.9 - _CAPTION_OVERHANG for name in self.group_names.values()]
+        name_width = max(widths, default=0)
         min_width = 3 if self._is_compact else 4.2
         self._resource_width = min(room, max(min_width, name_width + 0.9))
 
@@ -228,7 +287,8 @@ class GraphLayout:
             free_width = width - self._node_width - self._resource_width
             arc_share = 0.25 if self._is_compact else 0.5
             arc_width = min(free_width - 2 * _MIN_EDGE_SPAN, arc_share * free_width, 6)
-            self.center = self.right - max(0.4, arc_width) - self._resource_width / 2
+            least_arc_width = clamp(free_width - _MIN_EDGE_SPAN - 0.2, 0.4, _MIN_ARC_WIDTH)
+            self.center = self.right - max(least_arc_width, arc_width) - self._resource_width / 2
 
     def _arrange_resources(self, names: list[str], height: float) -> None:
         """Stack the boxes of the resources, with a line for the name of each group if there is room."""
@@ -324,7 +384,7 @@ class GraphLayout:
 
     def list_subjects(self, resources: Sequence[str]) -> list[str]:
         """Return the ways to refer to resources in a note, from long to short."""
-        names = [self._note_names[name] for name in resources]
+        names = [self.names[name] for name in resources]
         subjects = [join_with_commas(names, self.lang)]
         if len(resources) > 1:
             subjects.append(translate("placement.several", self.lang, number=len(resources)))

@@ -31,6 +31,7 @@ from hasim.plotting._marks import (
     Rule,
     VertexLabel,
     list_state_marks,
+    list_tooltip_marks,
 )
 from hasim.plotting._placement_layout import (
     FOOTER_HEIGHT,
@@ -137,7 +138,8 @@ class Drawing:
         gid = f"node:{name}={state}"
         style = NODE_STATES[node["shown_state"]]
         fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
-        self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid), style)
+        tooltip = name if layout.node_names[name] != name else ""
+        self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid, tooltip=tooltip), style)
         label = Label(rect.x, rect.y, layout.node_names[name], scale=1, bold=True)
         partition_letter = node.get("side")
         if partition_letter and not layout.has_sides:
@@ -173,7 +175,8 @@ class Drawing:
         elif kind:  # Any other resource that has an instance is filled.
             fill = color
             text_color = layout.background
-        self._add_box(Box(rect, fill, outline, rounding=0.35, gid=f"resource:{name}"), style)
+        tooltip = name if layout.names[name] != name else ""
+        self._add_box(Box(rect, fill, outline, rounding=0.35, gid=f"resource:{name}", tooltip=tooltip), style)
         label = Label(rect.x, rect.y, layout.names[name], text_color, scale=layout.scale)
         self.marks.append(VertexLabel(self._graph, name, label))
         return rect
@@ -282,9 +285,10 @@ class Drawing:
         width = max(member.width for member in members)
         rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
         self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
-        label = Label(rect.x, top + 0.62, shorten_text(group, width + 2, SMALL_FONT_SCALE), self._palette.muted)
+        label = Label(rect.x, top + 0.62, layout.group_names[group], self._palette.muted)
         if layout.caption_height and self._is_free(label.rect):
             self._add(label)
+            self.marks += list_tooltip_marks(label._replace(gid="caption"), group)
 
     def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
         """Draw the edges between (source, target) pairs, and yield each with the labels that it needs."""
@@ -468,7 +472,8 @@ class Drawing:
 
     def _fit_note(self, subjects: Sequence[str], text: str, max_lines: int) -> list[str] | None:
         """Return the lines of the first form of a note that fits: wrapped, or else as one long line."""
-        wrapped = [self._layout.wrap_note(subject, text) for subject in subjects]
+        fitting = [each for each in subjects if all(map(self._layout.fits_under_node, wrap_text(f"{each}:", 0)))]
+        wrapped = [self._layout.wrap_note(subject, text) for subject in fitting]
         joined = [" ".join(lines) for lines in wrapped]
         single_lines = [[line] for line in joined if self._layout.fits_under_node(line)]
         return next((lines for lines in wrapped + single_lines if len(lines) <= max_lines), None)

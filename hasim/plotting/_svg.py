@@ -10,6 +10,7 @@ from matplotlib.backend_bases import RendererBase
 from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.figure import Figure
 from matplotlib.font_manager import FontProperties
+from matplotlib.patches import FancyBboxPatch
 from matplotlib.text import Text
 from matplotlib.textpath import text_to_path
 
@@ -25,7 +26,7 @@ class _CachingRenderer(RendererSVG):
 
 
 def _can_write_elements(renderer: RendererSVG) -> bool:
-    """Return whether a renderer has the two undocumented attributes that `BaselineText` uses."""
+    """Return whether a renderer has the two undocumented attributes that this module uses."""
     return hasattr(getattr(renderer, "writer", None), "element") and hasattr(renderer, "height")
 
 
@@ -46,6 +47,24 @@ class BaselineText(Text):
         renderer.open_group("text", self.get_gid())
         renderer.writer.element("text", self.get_text(), style=style, x=f"{x:.2f}", y=f"{renderer.height - y:.2f}")
         renderer.close_group("text")
+
+
+class TooltipPatch(FancyBboxPatch):
+    """A box to which `render_svg` adds a title, which a browser shows as a tooltip."""
+
+    tooltip = ""
+
+    def draw(self, renderer: RendererBase) -> None:
+        if self.tooltip and isinstance(renderer, _CachingRenderer) and _can_write_elements(renderer):
+            self._write_titled(renderer)
+        else:
+            super().draw(renderer)
+
+    def _write_titled(self, renderer: Any) -> None:
+        renderer.writer.start("g", attrib={"pointer-events": "all"})  # The box may have no fill.
+        renderer.writer.element("title", self.tooltip)
+        super().draw(renderer)
+        renderer.writer.end("g")
 
 
 def render_svg(figure: Figure) -> str:

@@ -15,7 +15,6 @@ from matplotlib.ticker import MaxNLocator
 from hasim.i18n import translate
 from hasim.i18n.display import UNIT_SECONDS, choose_time_unit
 from hasim.plotting._axes import (
-    clamp,
     get_font_size,
     get_size,
     get_size_in_ems,
@@ -28,14 +27,12 @@ _MIN_SECONDS: Final = 20
 _LEAD_FRACTION: Final = 0.03
 
 
-def set_column_limits(ax: Axes, first: int, last: int, width: float, margin: float, column: float = 0) -> None:
+def set_column_limits(ax: Axes, first: int, last: int, width: float, margin: float, lead: float = 1) -> None:
     """Show some columns, followed by `margin` ems for labels, on an Axes that is `width` ems wide.
 
-    The first column gives up to half of its width if the others would otherwise be narrower than `column` ems.
+    `lead` is the part of the first column that is visible.
     """
-    span: float = last + 1 - first
-    if column:
-        span = clamp((width - margin) / column, span - 0.5, span)
+    span = last - first + lead
     left = last + 0.5 - span
     ax.set_xlim(left, left + span / max(0.5, 1 - margin / width))
 

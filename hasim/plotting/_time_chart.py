@@ -28,7 +28,6 @@ from hasim.plotting._axes import (
     get_palette,
     get_size_in_ems,
     measure_text,
-    shorten_names,
     shorten_text,
 )
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, list_state_marks
@@ -43,7 +42,6 @@ from hasim.views.timeline_series import ClientSeries, Outage
 PADDING_EM: Final = 0.3
 NAME_GAP_EM: Final = 0.5
 _FRAYED_EM: Final = 1.4
-MAX_NAME_EM: Final = 6.5
 SYMBOL_EM: Final = 1.1
 _MIN_BAR_EM, _SWATCH_EM, _KEY_GAP_EM = 0.15, 1.1, 0.8
 _MAX_SYMBOL_ROWS: Final = 4
@@ -103,11 +101,6 @@ def measure_label(text: str, *, bold: bool = False) -> float:
     return measure_text(text, SMALL_FONT_SCALE, bold=bold)
 
 
-def shorten_node_names(nodes: Iterable[str]) -> dict[str, str]:
-    """Return the label of each node."""
-    return shorten_names(nodes, MAX_NAME_EM, SMALL_FONT_SCALE)
-
-
 def format_total(seconds: float, lang: str) -> str:
     """Return the label at the end of a strip, or "" if the service was never down."""
     return translate("plot.total", lang, duration=format_duration(seconds, lang)) if seconds else ""
@@ -138,7 +131,6 @@ class TimeChart:
         self.full_scale = Scale(left, right, self.width, end)
         self.scale = self.full_scale
         """The scale of the moment that is being laid out, whose data can stop earlier."""
-        self.node_names = shorten_node_names(timeline.nodes)
         self.pale_fills = get_pale_fills(ax)
 
     def draw(self, moments: Sequence[Sequence[Mark]]) -> list[Artist]:

@@ -13,16 +13,10 @@ from typing import Final, Protocol
 from matplotlib.figure import Figure
 
 from hasim.plotting._axes import create_figure, get_font_size, resolve_figsize, select_fonts, wrap_text
-from hasim.plotting._block_chart import (
-    BlockChart,
-    count_fitting,
-    fit_charts,
-    label_columns,
-    measure_margin,
-    measure_names,
-    measure_words,
-)
+from hasim.plotting._block_chart import BlockChart, fit_charts, measure_full_column, measure_margin
+from hasim.plotting._column_labels import count_fitting
 from hasim.plotting._marks import LINE_HEIGHT, Label, Mark
+from hasim.plotting._row_names import RowNames, measure_names
 from hasim.plotting._time_axis import set_column_limits
 from hasim.plotting._time_chart import KeyEntry
 from hasim.plotting.failcounts import count_hidden_steps
@@ -30,6 +24,7 @@ from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.timeline_blocks import build_blocks, list_affected_services
 from hasim.views.timeline_columns import align_steps, merge_repeats
+from hasim.views.timeline_labels import LabelContext, label_columns
 
 _DEFAULT_WIDTH_EM, _MAX_WIDTH_EM, _MARGIN_EM, _TEXT_LINE_EM = 50, 100, 0.4, 1.3
 _WRAP_SHARE: Final = 0.95
@@ -127,12 +122,13 @@ def _create_charts(
     ]
 
     pairs = zip(timelines, blocks_by_side, strict=True)
-    indent = max(measure_names(timeline.nodes, blocks, lang) for timeline, blocks in pairs)
+    indent = max(measure_names(timeline.nodes, blocks, lang, width or inf) for timeline, blocks in pairs)
     margin = max(measure_margin(blocks, lang) for blocks in blocks_by_side)
-    labels = [label_columns(steps, timelines[0].nodes, lang) for steps in sides]
+    contexts = map(LabelContext, blocks_by_side, (timeline.resources for timeline in timelines), strict=True)
+    labels = [label_columns(steps, lang, context) for steps, context in zip(sides, contexts, strict=True)]
     count = len(sides[0])
     if width is None:
-        needed = (count + 1) * max(map(measure_words, labels)) + indent + margin + 2 * _MARGIN_EM
+        needed = (count + 1) * max(map(measure_full_column, labels)) + indent + margin + 2 * _MARGIN_EM
         width = min(max(needed, _DEFAULT_WIDTH_EM), _MAX_WIDTH_EM)
     axes_width = width - 2 * _MARGIN_EM - indent
     first = count - count_fitting(labels, axes_width - margin)
@@ -142,10 +138,21 @@ def _create_charts(
     ax.set_axis_off()
     set_column_limits(ax, 0, count - first, axes_width, margin)
     charts = []
-    for timeline, blocks, steps in zip(timelines, blocks_by_side, sides, strict=True):
+    for timeline, blocks, steps, words in zip(timelines, blocks_by_side, sides, labels, strict=True):
         shown = [block.crop(steps[first].time if first else -inf, inf) for block in blocks]
+        names = RowNames(timeline.nodes, shown, lang, indent)
         charts.append(
-            BlockChart(ax, timeline, lang, shown, steps[first:], indent=indent, selected=comparison.primitive)
+            BlockChart(
+                ax,
+                timeline,
+                lang,
+                shown,
+                steps[first:],
+                words[first:],
+                names,
+                indent=indent,
+                selected=comparison.primitive,
+            )
         )
 
     # Equal outages and fail counts must look equal in both charts.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import count
 from math import inf
 from typing import Final, NamedTuple
@@ -26,22 +27,12 @@ from hasim.plotting._axes import (
     get_size_in_ems,
     measure_text,
     select_fonts,
-    shorten_text,
 )
-from hasim.plotting._block_chart import (
-    BlockChart,
-    count_fitting,
-    fit_charts,
-    format_column,
-    label_columns,
-    measure_column,
-    measure_height,
-    measure_margin,
-    measure_names,
-    measure_words,
-)
+from hasim.plotting._block_chart import BlockChart, fit_charts, measure_full_column, measure_height, measure_margin
+from hasim.plotting._column_labels import count_fitting, format_columns, has_room
 from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene, format_gid
 from hasim.plotting._page_details import describe_page
+from hasim.plotting._row_names import RowNames, measure_names
 from hasim.plotting._time_axis import ChartUpdater, set_column_limits, set_time_axis
 from hasim.plotting._time_chart import PADDING_EM, KeyEntry, resolve_source
 from hasim.plotting.timeline_page import TimelinePage
@@ -51,16 +42,21 @@ from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_failcounts
 from hasim.views.cluster import ClusterView
 from hasim.views.timeline_blocks import ServiceBlock, build_blocks, build_board_blocks, list_board_steps, locate_moments
-from hasim.views.timeline_columns import OTHER_SYMBOL, StepLabel, merge_repeats
+from hasim.views.timeline_columns import merge_repeats
+from hasim.views.timeline_labels import ColumnLabel, LabelContext, label_columns
 from hasim.views.timeline_series import Moment
 
 MAX_PAGE_STEPS: Final = 20
 MAX_KEY_LINES: Final = 3
 _MIN_PAGE_STEPS: Final = 3
+_LEAST_LEAD_COLUMNS: Final = 0.5
+"""The width of the state before the first step of a crowded page."""
 _MAX_DEFAULT_STEPS: Final = 40
 """A longer history gets a time axis by default."""
 _MAX_WIDTH_EM, _TIME_WIDTH_EM = 400, 38
-_TITLE_EM: Final = 2.6
+_TITLE_EM, _TITLE_SLACK_EM = 2.6, 1
+_OUTER_SHARE: Final = 0.2
+"""The room around a subplot that a layout engine can give to the names, as a part of its width."""
 _MILLISECOND: Final = 0.001
 
 
@@ -72,27 +68,36 @@ class Layout(NamedTuple):
 
     blocks: tuple[ServiceBlock, ...]
     steps: list[TimelineStep] | None
+    labels: list[ColumnLabel]
     indent: float
     width: float
     height: float
     footer: float
 
 
-def plan_layout(timeline: Timeline, lang: str, resources: Sequence[str] | None = None, x: str | None = None) -> Layout:
-    """Return the layout in which every column has its words. `x` is "step", "time", or None to choose."""
+def plan_layout(
+    timeline: Timeline, lang: str, resources: Sequence[str] | None = None, x: str | None = None, width: float = inf
+) -> Layout:
+    """Return the layout in which every column has its words.
+
+    `x` is "step", "time", or None to choose. The names leave room for the columns in a total `width`.
+    """
     check_name("axis", x or "step", ("step", "time"), lang)
     blocks = build_blocks(timeline, resources)
     (steps,) = merge_repeats(timeline.steps)
-    indent = measure_names(timeline.nodes, blocks, lang)
-    height = measure_height(blocks)
+    indent = measure_names(timeline.nodes, blocks, lang, width)
+    height = measure_height(blocks, RowNames(timeline.nodes, blocks, lang, indent))
+    subject = _name_subject(blocks)
+    least_width = max(_TIME_WIDTH_EM, _measure_title(_list_titles(subject, lang)[0]) + _TITLE_SLACK_EM)
     if x == "time" or (x is None and len(steps) > _MAX_DEFAULT_STEPS):
-        return Layout(blocks, None, indent, _TIME_WIDTH_EM, height + 2 * LINE_HEIGHT, footer=3.4)
-    labels = label_columns(steps, timeline.nodes, lang)
-    column = measure_words(labels)
-    width = (len(steps) + 1) * column + measure_margin(blocks, lang)
-    line_count = max((len(format_column(label, column)) for label in labels), default=0)
+        return Layout(blocks, None, [], indent, least_width, height + 2 * LINE_HEIGHT, footer=3.4)
+    labels = label_columns(steps, lang, LabelContext(blocks, timeline.resources, subject))
+    column = measure_full_column(labels)
+    needed = (len(steps) + 1) * column + measure_margin(blocks, lang)
+    # In a given width, the columns may be narrower than planned.
+    line_count = max((len(each.lines) for each in format_columns(labels, column)), default=0) if width == inf else 2
     return Layout(
-        blocks, steps, indent, min(max(width, _TIME_WIDTH_EM), _MAX_WIDTH_EM), height, 1.25 * line_count + 0.8
+        blocks, steps, labels, indent, clamp(needed, least_width, _MAX_WIDTH_EM), height, 1.25 * line_count + 0.8
     )
 
 
@@ -111,24 +116,32 @@ def plot_failcounts(
     legend: bool = True,
     resources: Sequence[str] | None = None,
     x: str | None = None,
-    indent: float = 0,
+    layout: Layout | None = None,
 ) -> Axes:
-    """Plot a whole session. See `PlotAccessor.failcounts`, and `TimeChart` for `indent`."""
+    """Plot a whole session. See `PlotAccessor.failcounts`. With a `layout`, its indent is free left of the Axes."""
     timeline, lang = resolve_source(source, lang)
-    layout = plan_layout(timeline, lang, resources, x)
+    indent = layout.indent if layout else 0
+    width = inf if ax is None else get_size_in_ems(check_axes(ax))[0]
+    layout = layout or plan_layout(timeline, lang, resources, x, width)
     blocks, steps = layout.blocks, layout.steps
-    axes = create_axes(suggest_size(timeline, lang, layout)) if ax is None else check_axes(ax)
+    axes = create_axes(suggest_size(timeline, lang, layout)) if ax is None else ax
+    # The layout engine has not yet widened the Axes of a new figure, or made room for the names beside a given one.
+    if ax is None:
+        width = layout.width
+    elif not indent:
+        width -= max(0, layout.indent - _OUTER_SHARE * width)
+    title, has_title = _choose_title(blocks, lang, width + _get_title_indent(indent))
+    names = RowNames(timeline.nodes, blocks, lang, layout.indent, has_title=has_title)
+    labels = layout.labels
     margin = measure_margin(blocks, lang)
     end = inf
     if steps is None:
         end = set_time_axis(axes, timeline, lang, margin)
     else:
-        # The layout engine has not yet widened the Axes of a new figure.
-        width = layout.width if ax is None else get_size_in_ems(axes)[0]
-        _set_step_axis(axes, label_columns(steps, timeline.nodes, lang), width, margin)
+        _set_step_axis(axes, labels, width, margin)
 
     def draw_chart() -> list[Artist]:
-        chart = BlockChart(axes, timeline, lang, blocks, steps, end=end, indent=indent)
+        chart = BlockChart(axes, timeline, lang, blocks, steps, labels, names, end=end, indent=indent)
         chart.has_counts = True  # Show the fail counts even if all are zero, because they are the subject of this plot.
         if steps is None:
             return chart.draw([_list_time_marks(chart, legend=legend)])
@@ -137,35 +150,43 @@ def plot_failcounts(
         return chart.draw([chart.list_key_marks(key, top=0) + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
-    title = _format_title(axes, blocks, lang, indent)
     _place_title(axes, title, indent)
     return finish_axes(axes, title, describe_failcounts(timeline, lang, blocks))
 
 
-def _set_step_axis(ax: Axes, labels: Sequence[StepLabel], width: float, margin: float) -> None:
+def _set_step_axis(ax: Axes, labels: Sequence[ColumnLabel], width: float, margin: float) -> None:
     """Give each column a tick, whose label has as many words as the current width allows."""
-    set_column_limits(ax, len(labels) - count_fitting([labels], width - margin), len(labels), width, margin)
-    planned = measure_words(labels)
+    set_column_limits(
+        ax, len(labels) - count_fitting([labels], width - margin, shares=False), len(labels), width, margin
+    )
+    planned = measure_full_column(labels)
 
-    def format_tick(x: float, _: object) -> str:
-        left, right = ax.get_xlim()
-        column = get_size_in_ems(ax)[0] / (right - left)
+    @lru_cache(maxsize=1)  # matplotlib asks for each tick in turn.
+    def format_ticks(left: float, right: float, width: float) -> dict[float, str]:
+        column = width / (right - left)
         # The layout engine's last small adjustment must not add a line for which it has left no room.
         if 0.98 * planned < column < planned:
             column = planned
-        is_step = x == round(x) and 1 <= x <= len(labels)
-        return "\n".join(format_column(labels[round(x) - 1], column)) if is_step else ""
+        visible = [x for x in range(1, len(labels) + 1) if left <= x <= right]
+        captions = format_columns([labels[x - 1] for x in visible], column, shares=False)
+        return {visible[caption.last]: "\n".join(caption.lines) for caption in captions}
+
+    def format_tick(x: float, _: object) -> str:
+        width, height = get_size_in_ems(ax)
+        text = format_ticks(*ax.get_xlim(), width).get(x, "")
+        if text:  # An empty first line would count as a part of the label, and overlap its neighbors.
+            texts[round(x) - 1].set_y(-LINE_HEIGHT / height if text.startswith("\n") else 0)
+        return text.strip()
 
     ax.xaxis.set_major_locator(mpl.ticker.FixedLocator(range(1, len(labels) + 1)))
     ax.xaxis.set_major_formatter(format_tick)
     ax.tick_params("x", length=0, labelsize=SMALL_FONT_SCALE * get_font_size())
-    # Any label may later become a symbol, so each needs the fonts of all.
-    sample = "".join(f"{label.symbol or OTHER_SYMBOL}{label}" for label in labels)
+    # matplotlib reuses the ticks for other columns, so each needs the fonts of all.
+    sample = "".join(text for label in labels for verb, details in label.wordings for text in (verb, *details))
     texts = [tick.label1 for tick in ax.xaxis.get_major_ticks()]
     select_fonts(texts, sample)
-    left, right = ax.get_xlim()
-    for text, label in zip(texts, labels, strict=True):  # Otherwise they are empty until the figure is drawn.
-        text.set_text("\n".join(format_column(label, width / (right - left))))
+    for number, text in enumerate(texts, 1):  # Otherwise they are empty until the figure is drawn.
+        text.set_text(format_ticks(*ax.get_xlim(), width).get(number, "").strip())
     ax.set_yticks([])
     ax.spines[:].set_visible(False)
 
@@ -227,7 +248,9 @@ def plot_recent_failcounts(
     titles = [""] * len(times)
     pages: list[TimelinePage] = []
     remaining = list(range(len(times)))
-    for current in _Pager(session, steps, ax, lang, indent, selected, has_links=bool(moments)).iter_pages(blocks):
+    title_room = get_size_in_ems(ax)[0] + _get_title_indent(indent) - controls
+    pager = _Pager(session, steps, ax, lang, indent, selected, title_room, has_links=bool(moments))
+    for current in pager.iter_pages(blocks):
         chart = current.chart
         indexes = remaining  # The earliest page takes all that are left.
         if current.first and page is None:
@@ -237,12 +260,11 @@ def plot_recent_failcounts(
         if not indexes:
             continue
         shared = chart.list_key_marks(current.key, top=0) + chart.list_column_marks()
-        title = _format_title(ax, chart.all_blocks, lang, indent, controls, has_counts=chart.has_counts)
         for index in indexes:
             marks[index] = shared + current.list_marks(times[index], moments[index].view if moments else None)
-            titles[index] = title
+            titles[index] = current.title
         if not pages:
-            latest, latest_title = chart, title
+            latest, latest_title = chart, current.title
         pages.insert(0, describe_page(chart, indexes, current.end))
         remaining = [index for index in remaining if index not in indexes]
         if not remaining:
@@ -256,12 +278,13 @@ def plot_recent_failcounts(
 
 
 class _Page(NamedTuple):
-    """The chart and the key of the steps from the index `first`, which last from `start` to `end` seconds."""
+    """The plot of the steps from the index `first`, which last from `start` to `end` seconds."""
 
     number: int
     first: int
     start: float
     end: float
+    title: str
     chart: BlockChart
     key: list[list[KeyEntry]]
 
@@ -281,6 +304,7 @@ class _Pager:
     lang: str
     indent: float
     selected: str
+    title_room: float
     has_links: bool
 
     def iter_pages(self, blocks: Sequence[ServiceBlock]) -> Iterator[_Page]:
@@ -288,10 +312,11 @@ class _Pager:
         margin = measure_margin(blocks, self.lang)
         room = get_size_in_ems(self.ax)[0] - margin
         stop = len(self.steps)
+        context = LabelContext(blocks, _read_since(self.session, inf).resources, _name_subject(blocks))
         for number in count():
             candidates = self.steps[max(0, stop - MAX_PAGE_STEPS) : stop]
-            labels = label_columns(candidates, tuple(self.session.world.machines), self.lang)
-            page = self._fit_page(number, count_fitting([labels], room, start=0.5), stop, margin)
+            labels = label_columns(candidates, self.lang, context)
+            page = self._fit_page(number, count_fitting([labels], room, start=_LEAST_LEAD_COLUMNS), stop, margin)
             yield page
             stop = page.first
             if not stop:
@@ -302,7 +327,7 @@ class _Pager:
         crowded = None
         while True:
             page = self._create_page(number, stop - length, stop, margin)
-            if len(page.key) <= MAX_KEY_LINES or length <= 1:
+            if (len(page.key) <= MAX_KEY_LINES and page.chart.has_all_verbs) or length <= 1:
                 if not page.chart.hides_events:
                     return page
                 crowded = crowded or page
@@ -317,17 +342,22 @@ class _Pager:
         timeline = _read_since(self.session, start)
         blocks = build_board_blocks(timeline, self.selected, start, end)
         shown = [block.crop(start, end) for block in blocks]
-        column = measure_column(label_columns(steps[first:stop], timeline.nodes, lang))
+        labels = label_columns(steps[first:stop], lang, LabelContext(shown, timeline.resources, _name_subject(shown)))
         margin = max(margin, measure_margin(shown, lang))
-        set_column_limits(self.ax, 0, stop - first, get_size_in_ems(self.ax)[0], margin, column)
+        width, _ = get_size_in_ems(self.ax)
+        lead = 1 if has_room(labels, (width - margin) / (len(labels) + 1)) else _LEAST_LEAD_COLUMNS
+        set_column_limits(self.ax, 0, len(labels), width, margin, lead)
+        has_counts = any(block.needs_fail_counts for block in shown)
+        title, has_title = _choose_title(shown, lang, self.title_room, has_counts=has_counts)
+        names = RowNames(timeline.nodes, shown, lang, self.indent, has_title=has_title)
         chart = BlockChart(
-            self.ax, timeline, lang, shown, steps[first:stop], indent=self.indent, selected=self.selected
+            self.ax, timeline, lang, shown, steps[first:stop], labels, names, indent=self.indent, selected=self.selected
         )
 
         links = count_hidden_steps(steps[:first], "earlier", lang) + count_hidden_steps(steps[stop:], "later", lang)
         if self.has_links:
             links = [_create_link(link, number, chart.palette.accent) for link in links]
-        return _Page(number, first, start, end, chart, fit_charts([chart], links, chart.height))
+        return _Page(number, first, start, end, title, chart, fit_charts([chart], links, chart.height))
 
 
 def _create_link(note: KeyEntry, page: int, color: str) -> KeyEntry:
@@ -345,23 +375,25 @@ def _name_subject(blocks: Sequence[ServiceBlock]) -> str:
     return block.service if block.shows_several_members else block.primitive
 
 
-def _format_title(
-    ax: Axes, blocks: Sequence[ServiceBlock], lang: str, indent: float, controls: float = 0, *, has_counts: bool = True
-) -> str:
-    """Return a title that names the resource of `blocks` and leaves the width `controls` free.
+def _list_titles(subject: str, lang: str, *, has_counts: bool = True) -> list[str]:
+    """Return the titles from the longest to the shortest, first with the `subject` and then without it."""
+    keys = ["plot.failcounts.title", "plot.failcounts.short_title"] if has_counts else ["plot.timeline.title"]
+    titles = [translate(key, lang) for key in keys]
+    return [f"{title}: {subject}" for title in titles if subject] + titles
 
-    `indent` is the width of the row names left of the Axes, and `controls` that of the Board's buttons, both in ems.
-    """
-    title = translate("plot.failcounts.title" if has_counts else "plot.timeline.title", lang)
-    resource = _name_subject(blocks)
-    if not resource:
-        return title
-    size = get_font_size(mpl.rcParams["axes.titlesize"]) / get_font_size()
-    room = get_size_in_ems(ax)[0] + _get_title_indent(indent) - controls
-    if has_counts and measure_text(f"{title}: {resource}", size) > room:
-        title = translate("plot.failcounts.short_title", lang)
-    name_room = max(room - measure_text(f"{title}: ", size), 4)
-    return f"{title}: {shorten_text(resource, name_room, size)}"
+
+def _measure_title(title: str) -> float:
+    return measure_text(title, get_font_size(mpl.rcParams["axes.titlesize"]) / get_font_size())
+
+
+def _choose_title(
+    blocks: Sequence[ServiceBlock], lang: str, room: float, *, has_counts: bool = True
+) -> tuple[str, bool]:
+    """Return the longest title that fits into `room` ems, and whether it names the resource of the lanes, if any."""
+    subject = _name_subject(blocks)
+    titles = _list_titles(subject, lang, has_counts=has_counts)
+    title = next((title for title in titles if _measure_title(title) <= room), titles[-1])
+    return title, not subject or title.endswith(f": {subject}")
 
 
 def _get_title_indent(indent: float) -> float:

@@ -18,6 +18,8 @@ from hasim.plotting._axes import (
     clamp,
     create_axes,
     finish_axes,
+    get_font_size,
+    get_size_in_ems,
     is_dark,
     mix_colors,
     shorten_names,
@@ -35,7 +37,6 @@ from hasim.plotting._time_chart import (
     format_total,
     measure_label,
     resolve_source,
-    shorten_node_names,
 )
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
@@ -52,7 +53,9 @@ from hasim.views.timeline_series import (
     name_strip,
 )
 
-_MIN_ROW_EM, _STRIP_EM, _MAX_NAME_EM, _MIN_MARGIN_EM, _MAX_MARGIN_EM = 1.3, 1.5, 9, 6, 12
+_MIN_ROW_EM, _STRIP_EM, _ORDINARY_NAME_EM, _MIN_MARGIN_EM, _MAX_MARGIN_EM = 1.3, 1.5, 9, 6, 12
+_MAX_NAME_SHARE: Final = 0.3
+"""The part of a given Axes that a longer name may take."""
 _ROW_FILL: Final = 0.86
 """The height of a bar, as a fraction of its row."""
 
@@ -65,7 +68,10 @@ class _Row(NamedTuple):
 def suggest_size(source: Replay | Timeline) -> tuple[float, float]:
     """Return a suitable figure size in inches."""
     timeline, _ = resolve_source(source, None)
-    return 6.4, 2.5 + 0.26 * clamp(len(timeline.primitives), 1, 30)
+    names = timeline.nodes, (*timeline.primitives, *timeline.services)
+    longest = [max(map(measure_label, each), default=0) for each in names]
+    extra = sum(max(0, width - _ORDINARY_NAME_EM) for width in longest) * 1.5
+    return 6.4 + extra * get_font_size() / 72, 2.5 + 0.26 * clamp(len(timeline.primitives), 1, 30)
 
 
 def plot_history(
@@ -78,14 +84,16 @@ def plot_history(
     rows = [_Row([name], series) for name, series in build_placement_series(timeline).items()]
     if not rows:
         return show_message(axes, title, translate("plot.history.empty", lang))
-    names = shorten_node_names(timeline.nodes)
+    name_room = inf if ax is None else max(_ORDINARY_NAME_EM, _MAX_NAME_SHARE * get_size_in_ems(axes)[0])
+    names = shorten_names(timeline.nodes, name_room, SMALL_FONT_SCALE)
     # The margin after the present fits the longest label of a current bar.
     current_labels = [_list_labels(row.series.current, names, lang)[0] for row in rows]
-    margin = clamp(max(map(measure_label, current_labels)) + 1, _MIN_MARGIN_EM, _MAX_MARGIN_EM)
+    max_margin = max([_MAX_MARGIN_EM, *(measure_label(name) + 1 for name in names.values())])
+    margin = clamp(max(map(measure_label, current_labels)) + 1, _MIN_MARGIN_EM, max_margin)
     end = set_time_axis(axes, timeline, lang, margin)
 
     def draw_chart() -> list[Artist]:
-        chart = _HistoryChart(axes, timeline, lang, end)
+        chart = _HistoryChart(axes, timeline, lang, end, name_room)
         return chart.draw([chart.list_marks(rows, legend=legend)])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
@@ -94,6 +102,11 @@ def plot_history(
 
 class _HistoryChart(TimeChart):
     """The layout of the history: the strip for the client above one row per primitive."""
+
+    def __init__(self, ax: Axes, timeline: Timeline, lang: str, end: float, name_room: float) -> None:
+        super().__init__(ax, timeline, lang, end)
+        self._name_room = name_room
+        self.node_names = shorten_names(timeline.nodes, name_room, SMALL_FONT_SCALE)
 
     @cached_property
     def _node_colors(self) -> dict[str, str]:
@@ -143,7 +156,7 @@ class _HistoryChart(TimeChart):
         top = len(key) * LINE_HEIGHT + 0.2
         if has_strip:
             y = top + _STRIP_EM / 2
-            name = shorten_text(name_strip(client.service, self.lang), _MAX_NAME_EM, SMALL_FONT_SCALE)
+            name = shorten_text(name_strip(client.service, self.lang), self._name_room, SMALL_FONT_SCALE)
             scene.marks.append(Label(-NAME_GAP_EM, y, name, align="right", gid="name"))
             self.add_strip(scene, client, outages, top, top + _STRIP_EM)
             total = format_total(downtime, self.lang)
@@ -161,7 +174,7 @@ class _HistoryChart(TimeChart):
         hidden = len(rows) - sum(len(row.names) for row in shown)
         line_count = len(shown) + 1 if hidden else len(shown)
         row_height = (bottom - top) / line_count
-        labels = shorten_names((row.names[0] for row in shown), _MAX_NAME_EM, SMALL_FONT_SCALE)
+        labels = shorten_names((row.names[0] for row in shown), self._name_room, SMALL_FONT_SCALE)
         for index, row in enumerate(shown):
             heights = top + index * row_height, top + (index + _ROW_FILL) * row_height
             # Resources with the same history may share a row, which is labeled as in "vip +2".

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 import networkx as nx
 from matplotlib.axes import Axes
@@ -21,11 +22,12 @@ from hasim.plotting._axes import (
 )
 from hasim.plotting._placement_layout import (
     FOOTER_HEIGHT,
-    MAX_NODE_SHARE,
     MAX_WIDTH,
     GraphLayout,
+    NameWidths,
     PlacementGraph,
     list_kinds,
+    measure_least_height,
 )
 from hasim.plotting._placement_marks import Drawing
 from hasim.views.alt_text import describe_placement
@@ -37,7 +39,9 @@ from hasim.views.session_protocol import get_language
 
 # These lengths are multiples of the font size.
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT, _MIN_WIDTH = 0.5, 2.4, 160, 16.5
-_FEW_BOXES, _ARCS_WIDTH = 3, 4
+_FEW_BOXES, _ARCS_WIDTH, _SPARE_WIDTH = 3, 4, 3
+_MAX_NAME_CHARACTERS: Final = 24
+"""A longer name gets no more room at the expense of the timeline."""
 
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
@@ -49,18 +53,26 @@ def measure_graph(view: ClusterView) -> tuple[float, float]:
     resources_height = min(3.9 * rows, 13 + 1.4 * rows)  # Many rows are closer together than a few.
     nodes_height = 4.2 * len(view.nodes) + FOOTER_HEIGHT
     height = max(14, resources_height, nodes_height)
-    return min(MAX_WIDTH, width), min(height, _MAX_HEIGHT)
+    names_width = NameWidths.from_views([view]).measure_graph(has_sides=len(view.nodes) == 2)
+    return max(min(MAX_WIDTH, width), names_width + _SPARE_WIDTH), min(height, _MAX_HEIGHT)
 
 
-def measure_least_width(view: ClusterView) -> float:
-    """Return the width, in multiples of the font size, that shows the names in full and leaves room for notes."""
+def measure_least_size(view: ClusterView) -> tuple[float, float]:
+    """Return the size, in multiples of the font size, below which the graph shortens ordinary names or omits boxes."""
+    names = NameWidths.from_views([view], _MAX_NAME_CHARACTERS)
+    height = measure_least_height(len(view.nodes), len(view.resources))
+    return max(names.measure_graph(has_sides=False), _MIN_WIDTH), height
+
+
+def measure_useful_width(view: ClusterView) -> float:
+    """Return the width, in multiples of the font size, that leaves room for the edges and the notes."""
     node_width = max((measure_text(node.name, 1, bold=True) for node in view.nodes), default=0)
     resource_width = max([3.3, *(measure_text(resource.id, 1) for resource in view.resources)])
     # Many resources have many edges and labels between them, and many nodes have their notes in long lines.
     crowding = clamp(len(view.resources) - _FEW_BOXES, 0, 4) * 1.4 + (2.5 if len(view.nodes) > _FEW_BOXES else 0)
     if len(view.nodes) == 2 and _has_arcs(view):
         crowding += _ARCS_WIDTH
-    return max(2 * node_width + resource_width + 6.7 + crowding, (node_width + 0.4) / MAX_NODE_SHARE, _MIN_WIDTH)
+    return max(2 * node_width + resource_width + 6.7 + crowding, _MIN_WIDTH)
 
 
 def _has_arcs(view: ClusterView) -> bool:
@@ -133,7 +145,7 @@ def plot_placement(
     ax.set_axis_off()
     graphs, indices = _build_graphs(moments or [view])
     final_graph = graphs[indices[-1]]  # It comes first, so that it decides the order of the vertices.
-    layout = GraphLayout(ax, [final_graph, *graphs], lang, legend=legend)
+    layout = GraphLayout(ax, [final_graph, *graphs], NameWidths.from_views(moments or [view]), lang, legend=legend)
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
     marks = [Drawing(layout, graph, selected).marks for graph in graphs]

@@ -156,6 +156,15 @@ def render_moments(
     return _prepare_inline(svg), alt_text, pages
 
 
+def measure_plots_size(session: Replay) -> tuple[float, float]:
+    """Return the least size in CSS pixels at which `render_moments` has room for both plots with whole names."""
+    with open_figure():
+        from hasim.plotting.overview import measure_side_by_side
+
+        width, height = measure_side_by_side(session)
+    return width * CSS_DPI, height * CSS_DPI
+
+
 def render_comparison(comparison: ComparisonLike, size_px: tuple[float, float], palette: Palette) -> str:
     """Return an inline SVG element of both timelines and their titles, with alternative text.
 

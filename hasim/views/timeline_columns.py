@@ -6,7 +6,7 @@ from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from difflib import SequenceMatcher
-from itertools import groupby, zip_longest
+from itertools import groupby, takewhile, zip_longest
 from operator import attrgetter
 from typing import Final, NamedTuple
 
@@ -19,6 +19,8 @@ from hasim.views.labels import join_with_commas
 SKIPPED_SYMBOL: Final = "∅"
 OTHER_SYMBOL: Final = "•"
 """The mark of a step that has no symbol of its own."""
+SETUP_VERB: Final = "setup"
+"""The verb of the column that the steps before the first service share."""
 _LONG_RUN_STEPS: Final = 5
 _get_identity = attrgetter("verb", "targets", "nodes", "seconds", "is_skipped", "source")
 
@@ -35,13 +37,16 @@ class StepLabel(NamedTuple):
         return " ".join(filter(None, [self.verb, self.repeats, *self.details]))
 
 
-def label_steps(steps: Iterable[TimelineStep], lang: str, node_names: Mapping[str, str] = {}) -> list[StepLabel]:
-    """Return the label of each step, such as "kill httpd on node1". `node_names` has shorter names for nodes."""
+def label_steps(steps: Iterable[TimelineStep], lang: str) -> list[StepLabel]:
+    """Return the label of each step, such as "kill httpd on node1"."""
     labels = []
     for step in steps:
+        if step.verb == SETUP_VERB:
+            labels.append(StepLabel("", translate("plot.setup", lang)))
+            continue
         if step.commands:
             count = StepLabel("", translate("plot.commands", lang, count=step.repeats))
-            labels.append(count if step.is_quiet else _join_labels(step.commands, lang, node_names))
+            labels.append(count if step.is_quiet else _join_labels(step.commands, lang))
             continue
         spec = get_verb_specs().get(step.verb)
         symbol = spec.symbol if spec else ""
@@ -50,38 +55,44 @@ def label_steps(steps: Iterable[TimelineStep], lang: str, node_names: Mapping[st
             symbol = SKIPPED_SYMBOL if symbol else ""
             verb = translate("plot.skipped", lang, verb=verb)
         repeats = f"×{step.repeats}" if step.repeats > 1 else ""
-        labels.append(StepLabel(symbol, verb, repeats, _list_details(step, lang, node_names)))
+        labels.append(StepLabel(symbol, verb, repeats, _list_details(step, lang)))
     return labels
 
 
-def _join_labels(steps: Sequence[TimelineStep], lang: str, node_names: Mapping[str, str] = {}) -> StepLabel:
+def _join_labels(steps: Sequence[TimelineStep], lang: str) -> StepLabel:
     """Return one label with the words and the distinct symbols of several steps."""
-    counts = Counter(label_steps(steps, lang, node_names))
-    symbols = {label.symbol or OTHER_SYMBOL: None for label in counts}
-    texts = [f"{label} ×{count}" if count > 1 else f"{label}" for label, count in counts.items()]
-    return StepLabel("".join(symbols), join_with_commas(texts, lang))
+    labels = label_steps(steps, lang)
+    symbols = {label.symbol or OTHER_SYMBOL: None for label in labels}
+    return StepLabel("".join(symbols), count_texts(map(str, labels), lang))
 
 
-def _list_details(step: TimelineStep, lang: str, node_names: Mapping[str, str]) -> tuple[str, ...]:
+def count_texts(texts: Iterable[str], lang: str) -> str:
+    """Join the distinct texts, with the number of each that repeats, as in "kill ×2, cleanup"."""
+    counts = Counter(texts)
+    return join_with_commas((f"{text} ×{count}" if count > 1 else text for text, count in counts.items()), lang)
+
+
+def _list_details(step: TimelineStep, lang: str) -> tuple[str, ...]:
     """Return the object of a step, followed by the node on which it happened unless that is the object."""
     if step.seconds:
         return (format_duration(step.seconds, lang),)
     if len(step.nodes) != 1:
-        return tuple(node_names.get(name, name) for name in step.targets)
+        return step.targets
     (node,) = step.nodes
     objects = [name for name in step.targets if name != node]
-    name = node_names.get(node, node)
     spec = get_verb_specs().get(step.verb)
     if spec and spec.target != "resource" and not objects:
-        return (name,)
+        return (node,)
+    if step.verb == "location":  # Its node is an argument, and not where it happened.
+        return *objects, node
     key = "plot.to_node" if step.verb in ("move", "force-move") else "plot.on_node"
-    return *objects, translate(key, lang, node=name)
+    return *objects, translate(key, lang, node=node)
 
 
 def describe_step(step: TimelineStep, lang: str) -> str:
     """Return all words of a step, with a list of the commands that it stands for."""
     (label,) = label_steps([step], lang)
-    if step.commands and step.is_quiet:
+    if step.verb == SETUP_VERB or (step.commands and step.is_quiet):
         return f"{label}: {_join_labels(step.commands, lang)}"
     return f"{label}"
 
@@ -90,7 +101,7 @@ def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]
     """Return the aligned steps of each session, with one step for each run that all of them have.
 
     A run consists of quiet commands, or of many identical steps. Steps whose effects overlap in any session also become
-    one, because an effect would otherwise seem to be that of the next step.
+    one, because an effect would otherwise seem to be that of the next step. So does the setup, once it is over.
     """
     columns: list[tuple[TimelineStep, ...]] = []
     for column in zip(*sessions, strict=True):
@@ -100,7 +111,7 @@ def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]
             columns.append(column)
 
     merged: list[tuple[TimelineStep, ...]] = []
-    for identities, group in groupby(columns, key=_identify_column):
+    for identities, group in groupby(_merge_setup(columns), key=_identify_column):
         run = list(group)
         if not identities:
             run = [tuple(map(_merge_commands, *run, strict=False))]
@@ -108,6 +119,16 @@ def merge_repeats(*sessions: Sequence[TimelineStep]) -> list[list[TimelineStep]]
             run = [tuple(step._replace(repeats=len(run)) if step.verb else step for step in run[0])]
         merged += run
     return [[column[side] for column in merged] for side in range(len(sessions))]
+
+
+def _merge_setup(columns: list[tuple[TimelineStep, ...]]) -> list[tuple[TimelineStep, ...]]:
+    """Join the columns before the first service ran, if anything has happened since. A single step keeps its name."""
+    setup = list(takewhile(lambda column: all(step.is_setup for step in column if step.verb), columns))
+    later = columns[len(setup) :]
+    if not setup or not any(map(_identify_column, later)):
+        return columns
+    joined = map(_merge_commands, *setup, strict=False)
+    return [tuple(step._replace(verb=SETUP_VERB, is_quiet=False) if step.commands else step for step in joined), *later]
 
 
 def _identify_column(column: Sequence[TimelineStep]) -> list[object]:
@@ -129,6 +150,7 @@ def _merge_commands(*run: TimelineStep) -> TimelineStep:
         repeats=len(commands),
         is_immediate=list_boundaries(commands)[0] == time,
         is_quiet=all(step.is_quiet for step in commands),
+        is_setup=commands[0].is_setup,
         commands=commands,
         source=commands,
     )

@@ -16,7 +16,6 @@ from matplotlib.text import Text
 
 from hasim.i18n import translate
 from hasim.views.states import RESOURCE_STATES
-from hasim.views.timeline_columns import OTHER_SYMBOL
 from hasim.views.timeline_series import LANE_STATES
 
 TOLERANCE_PX = 3
@@ -88,7 +87,6 @@ def _find_unlabeled_shapes(ax: Axes, words: list[str], lang: str) -> Iterator[st
 
 def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
     """Yield what the Board's timeline draws without a word beside it or in its key, and whether the key is too long."""
-    key = [text.get_text() for text in ax.texts if text.get_gid() in ("key", "verb")]
     words = read_words(ax)
     yield from _find_unlabeled_shapes(ax, words, lang)
     has_threshold = any(str(line.get_gid()).startswith("threshold:") for line in ax.lines)
@@ -97,18 +95,12 @@ def find_omissions(ax: Axes, lang: str) -> Iterator[str]:
     has_count = any(str(patch.get_gid()).startswith("failcount:") for patch in ax.patches)
     if has_count and not any(text.get_gid().startswith("count:") for text in ax.texts):
         yield "the fail counts have no number"
-    # The actions that share a column are listed in the key, which may take up to three more lines.
-    shared = [text for text in ax.texts if text.get_gid() == "verb" and re.search("[,、] ?\\D", text.get_text())]
-    columns = read_columns(ax)
-    has_margin_words = any(text.get_gid() == "last-step" for text in ax.texts)
-    for first_line, *_ in columns[:-1] if has_margin_words else columns:
-        is_symbol = len(first_line) == 1 and not first_line.isdigit()  # "6 commands" can take two lines.
-        could_widen = first_line == OTHER_SYMBOL and len(columns) > 1 and not shared  # One column cannot widen.
-        if could_widen or (is_symbol and not any(entry.startswith(f"{first_line} ") for entry in key)):
-            yield f"the symbol {first_line} has no word"
-    lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
-    if len(lines) > (6 if shared else 3):
-        yield f"the key has {len(lines)} lines"
+    for lines in read_columns(ax):
+        if len(lines) > 2 or not re.search(r"\w", lines[0]):
+            yield f"the label {lines} is not one or two lines of words"
+    key_lines = {text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb", "omitted", "earlier")}
+    if len(key_lines) > 3:
+        yield f"the key has {len(key_lines)} lines"
     gids = {text.get_gid() for text in ax.texts}
     if "duration" in gids and "total" not in gids:
         yield "the outages have no total"

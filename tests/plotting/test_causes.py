@@ -91,7 +91,7 @@ def test_simultaneous_actions_share_a_column_that_names_them() -> None:
     cluster.power("node2", on=False)
     cluster.power("node1", on=True)
     ax = cluster.plot.failcounts()
-    assert read_ticks(ax) == ["power off node1", "power off node2, power on node1"]
+    assert read_ticks(ax) == ["power off", "power off node2, power on node1"]
     assert read_labels(ax, "symbol:2") == ["↑", "↓"]
     assert [covers(ax, "role:web@node2=running", x) for x in (1.45, 1.55)] == [True, False]
 

@@ -58,6 +58,18 @@ def read_ticks(ax: Axes) -> list[str]:
     return [" ".join(label.get_text().split()) for label in ax.get_xticklabels()]
 
 
+def read_marked_nodes(ax: Axes, x: int) -> set[str]:
+    """Return the names of the lanes that have a symbol or a new fail count in a column."""
+    lanes = {text.get_position()[1]: text.get_text() for text in ax.texts if text.get_gid() == "name"}
+    heights = [text.get_position()[1] for text in ax.texts if text.get_gid() == f"symbol:{x}"]
+    nodes = {lanes[min(lanes, key=lambda y: abs(y - height))] for height in heights}
+    to_column = ax.transData.inverted().transform
+    for text in ax.texts:
+        if text.get_gid().startswith("count:") and round(to_column(text.get_window_extent())[:, 0].mean()) == x:
+            nodes.add(text.get_gid().removeprefix("count:"))
+    return nodes
+
+
 def covers(ax: Axes, gid: str, x: float) -> bool:
     return any(start < x < end for start, end in read_extents(ax, gid))
 
@@ -72,7 +84,11 @@ def test_each_column_has_the_words_and_the_result_of_its_action(seed: int) -> No
         assert find_defects(ax.figure) == []
         if any("×" in tick for tick in ticks):
             return  # A long run shares a column.
-        assert [re.sub(" (on|to) ", " ", tick).split() for tick in ticks] == [each.words for each in outcomes]
+        for x, (tick, outcome) in enumerate(zip(ticks, outcomes, strict=True), 1):
+            verb, *names = re.sub(" (on|to) ", " ", tick).split()
+            assert verb == outcome.words[0]
+            assert name not in names  # The title has it.
+            assert set(outcome.words[1:]) - {name} <= {*names, *read_marked_nodes(ax, x)}
         numbers = [text for text in ax.texts if text.get_gid().startswith("count:")]
         for node in cluster.nodes:
             written = [text for text in numbers if text.get_gid() == f"count:{node}"]
@@ -135,15 +151,15 @@ def test_pages_have_every_step_once_and_count_the_others(lang: str) -> None:
     ("line", "ticks"),
     [
         ("crm_mon -1; cat /etc/hosts", []),
-        ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill httpd on node1"] * 3),
-        ("crm node standby node2; sleep 20; crm node online node2", ["standby node2", "online node2"]),
-        ("crm node standby node2; pkill -9 httpd", ["standby node2", "kill httpd on node1"]),
-        ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill httpd on node1", "cleanup httpd on node1"]),
-        ("pcs node standby --all", ["standby node1 node2"]),
+        ("for i in 1 2 3; do pkill -9 httpd; sleep 15; done", ["kill"] * 3),
+        ("crm node standby node2; sleep 20; crm node online node2", ["standby", "online"]),
+        ("crm node standby node2; pkill -9 httpd", ["standby", "kill"]),
+        ("pkill -9 httpd && sleep 15 && crm resource cleanup httpd", ["kill", "cleanup"]),
+        ("pcs node standby --all", ["standby"]),
         ("crm resource move web node1", ["move (not possible) web to node1"]),
         ("cp /etc/hosts /root/hosts", ["copy file on node1"]),
-        ("cp /etc/hosts /root/hosts; mkdir /root/old; crm node standby node2", ["2 commands", "standby node2"]),
-        ("mkdir /root/old; systemctl stop pacemaker", ["create folder on node1", "stop cluster on node1"]),
+        ("cp /etc/hosts /root/hosts; mkdir /root/old; crm node standby node2", ["2 commands", "standby"]),
+        ("mkdir /root/old; systemctl stop pacemaker", ["create folder on node1", "stop cluster"]),
         ("sleep 20; sleep 70", ["wait 90 s"]),
     ],
 )
@@ -171,7 +187,7 @@ def test_long_run_shares_a_column_with_the_sum_of_its_outages() -> None:
     cluster.fault("crash-loop", resource="web", node="a")
     cluster.wait(300)
     ax = cluster.plot.failcounts()
-    assert read_ticks(ax) == ["crash loop web on a", "crash ×8 web on a", "wait 228.2 s"]
+    assert read_ticks(ax) == ["crash loop on a", "crash ×8", "wait 228.2 s"]
     numbers = read_labels(ax, "count:a")
     assert (numbers, numbers[-1]) == (sorted(numbers), "8")
     assert read_labels(ax, "duration") == [f"total {cluster.downtime()['seconds'].sum():.1f} s"]
@@ -192,19 +208,19 @@ def test_node_that_has_rejoined_within_a_step_is_shown_as_fenced() -> None:
     assert [covers(ax, "state:node2=fenced", x + offset) for offset in (-0.2, 0.2)] == [True, False]
 
 
-def test_small_axes_has_symbols_and_a_long_history_has_a_time_axis() -> None:
+def test_small_axes_has_fewer_steps_and_a_long_history_has_a_time_axis() -> None:
     cluster = Cluster(["a", "b"])
     cluster.add_resource("web")
     for _ in range(21):
         cluster.standby("b")
         cluster.online("b")
     assert cluster.plot.failcounts().get_xlabel() == "Simulated time"
-    assert read_ticks(cluster.plot.failcounts(x="step")) == ["standby b", "online b"] * 21
+    assert read_ticks(cluster.plot.failcounts(x="step")) == ["standby", "online"] * 21
     small = cluster.plot.failcounts(x="step", figsize=(5, 3))
     assert find_defects(small.figure) == []
     (note,) = read_labels(small, "earlier")
     assert note == f"{int(small.get_xlim()[0])} earlier steps"
-    assert set(read_labels(small, "verb")) == {"‖ standby", "▷ online"}
+    assert set(read_ticks(small)) == {"", "standby", "online"}
     with pytest.raises(ValueError, match="time"):
         cluster.plot(x="seconds")
 
@@ -231,7 +247,7 @@ def test_step_without_a_symbol_keeps_its_word_or_is_counted() -> None:
         session.cleanup("httpd")
     ax = plot_board(session)
     assert (read_labels(ax, "earlier"), len(read_columns(ax))) == (["1 earlier step"], 8)
-    assert " ".join(read_labels(ax, "last-step")) == "cleanup httpd on node1"
+    assert read_columns(ax) == [["kill"], ["cleanup"]] * 4
     last_length = [*read_labels(ax, "duration"), *read_labels(ax, "last")][-1]
     assert last_length.removeprefix("last ") == f"{session.downtime()['seconds'].iloc[-1]:.1f} s"
     session.configure(stickiness=200)
@@ -275,7 +291,7 @@ def test_failed_fencing_is_not_shown_as_fenced_once_it_is_confirmed() -> None:
     session.run("node2", "stonith_admin --confirm node1")
     session.settle()
     ax = session.plot.failcounts(resource="one")
-    x = read_ticks(ax).index("confirm fenced node1") + 1
+    x = read_ticks(ax).index("confirm fenced") + 1
     assert covers(ax, "state:node1=unfenced", x - 0.6)
     assert [covers(ax, "state:node1=fenced", x + offset) for offset in (-0.6, -0.4)] == [False, True]
     fills = {patch.get_gid(): patch.get_facecolor() for patch in ax.patches}
@@ -316,7 +332,7 @@ def test_different_changes_with_the_same_label_keep_their_columns() -> None:
     for _ in range(5):
         session.run("node1", f"kill -9 {session.run('node1', 'pidof httpd').stdout.strip()}")
         session.settle()
-    assert read_ticks(session.plot.failcounts()) == [*["configure httpd"] * 5, "kill ×5 httpd on node1"]
+    assert read_ticks(session.plot.failcounts()) == [*["configure"] * 5, "kill ×5"]
 
 
 def test_ban_with_a_numeric_score_is_drawn() -> None:

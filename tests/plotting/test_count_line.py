@@ -106,7 +106,7 @@ def test_end_of_first_lesson_has_roomy_lanes_and_one_line_of_key(lang: str) -> N
         plot_recent(session, figure, (640 / CSS_DPI, 245 / CSS_DPI), lang)
     ax = figure.axes[-1]
     upper, lower = (patch.get_window_extent() for patch in ax.patches if patch.get_gid() == "lane")
-    assert min(upper.height, lower.height) >= 68
+    assert min(upper.height, lower.height) >= 67
     assert upper.y0 - lower.y1 >= 5
     assert len({text.get_position()[1] for text in ax.texts if text.get_gid() in ("key", "verb")}) == 1
     assert read_labels(ax, "count:node1") == list("1230123")

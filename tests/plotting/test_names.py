@@ -1,8 +1,16 @@
-"""Tests that shortened names can still be told apart."""
+"""Tests that names are whole, and that shortened ones can still be told apart."""
+
+import re
 
 import pytest
+from matplotlib.figure import Figure
 
+from hasim import Cluster
 from hasim.plotting._axes import measure_text, shorten_names
+from hasim.plotting.overview import plot_recent
+from hasim.plotting.rendering import CSS_DPI, measure_plots_size, open_figure, render_moments
+from hasim.views.palette import LIGHT
+from tests.plotting.inspection import find_defects, read_texts
 
 
 @pytest.mark.parametrize(
@@ -21,3 +29,56 @@ def test_labels_fit_and_differ(names: list[str], expected: list[str] | None) -> 
     assert len(set(labels)) == len(names)
     assert all(measure_text(label, 10) <= 60 for label in labels)
     assert expected in (labels, None)
+
+
+NODES = ["db-prod-01.lan", "db-prod-02.lan"]
+RESOURCES = ["postgresql-primary", "ipaddr-replication", "rsc_ip_PRD_HDB00"]
+GROUP = "grp_postgresql_main"
+
+
+def play_failures(nodes: list[str], resources: list[str]) -> Cluster:
+    cluster = Cluster(nodes, migration_threshold=2)
+    for name in resources:
+        cluster.add_resource(name)
+    cluster.add_group(GROUP, resources[:2])
+    for name in (*resources, resources[1]):
+        cluster.kill(name)
+    return cluster
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["overview", "slide", "history", "board", "cell"])
+def test_names_are_whole(kind: str) -> None:
+    cluster = play_failures(NODES, RESOURCES)
+    if kind in ("board", "cell"):
+        with open_figure() as figure:
+            plot_recent(cluster, figure, (645 / CSS_DPI, 300 / CSS_DPI) if kind == "board" else (5.4, 0), "en")
+    elif kind == "overview":
+        figure = cluster.plot()
+    else:
+        ax = cluster.plot.failcounts(figsize=(12.8, 7.2)) if kind == "slide" else cluster.plot.history()
+        figure = ax.get_figure(root=True) or Figure()
+    text = " ".join(read_texts(figure))
+    assert "…" not in text
+    assert [name for name in (*NODES, *RESOURCES, GROUP) if name not in text] == []
+    assert find_defects(figure) == []
+
+
+@pytest.mark.slow
+def test_shortened_name_has_a_tooltip() -> None:
+    nodes = [f"database-{number}.production.tokyo.example.com" for number in (1, 2)]
+    resources = [f"rsc_SAPHanaTopology_production_{site}_HDB00_replication" for site in ("east", "west")]
+    svg, _, _ = render_moments(play_failures(nodes, resources), (), (645, 300), LIGHT, lang="en")
+    assert set(re.findall("<title>(.*?)</title>", svg)) == {*nodes, *resources}
+    svg, _, _ = render_moments(play_failures(NODES, RESOURCES), (), (645, 300), LIGHT, lang="en")
+    assert "<title>" not in svg
+
+
+@pytest.mark.slow
+def test_least_size_of_both_plots_has_whole_names_and_does_not_follow_the_history() -> None:
+    cluster = play_failures(NODES, RESOURCES)
+    size = measure_plots_size(cluster)
+    cluster.standby(NODES[0])
+    assert measure_plots_size(cluster) == size
+    svg, _, _ = render_moments(cluster, (), (size[0] + 1, 300), LIGHT, lang="en")
+    assert "<title>" not in svg

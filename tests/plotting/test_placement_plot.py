@@ -216,7 +216,7 @@ def test_crowded_plot_keeps_node_states_bans_and_thresholds(lang: str) -> None:
 
 
 def test_names_lose_what_they_share() -> None:
-    texts = read_texts(plot_small(Cluster(["server1.example.com", "server2.example.com"])))
+    texts = read_texts(plot_small(Cluster([f"server{number}.production.tokyo.example.com" for number in (1, 2)])))
     assert {"server1", "server2"} <= set(texts)
 
 

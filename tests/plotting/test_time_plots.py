@@ -217,12 +217,12 @@ def test_workers_explain_why_killed_server_still_answers() -> None:
 
 
 @pytest.mark.slow
-def test_long_names_differ_in_lanes_and_actions() -> None:
+def test_long_names_of_nodes_are_whole() -> None:
     session = Session("tutorial", nodes=["server1.example.com", "server2.example.com"])
     session.standby("server2.example.com")
     ax = plot_board(session)
-    assert read_labels(ax, "name")[1:] == ["server1", "server2"]
-    assert read_columns(ax) == [["standby server2"]]
+    assert read_labels(ax, "name")[1:] == ["server1.example.com", "server2.example.com"]
+    assert read_columns(ax) == [["standby"]]
 
 
 @pytest.mark.slow
@@ -266,7 +266,7 @@ def test_loop_of_kills_does_not_crowd_board() -> None:
     session.run("node1", "for i in $(seq 25); do pkill -9 httpd; sleep 15; done")
     ax = plot_board(session)
     assert read_current(ax, "count") == {"node1": "25"}
-    assert " ".join(read_columns(ax)[-1]) == "kill ×25 httpd on node1"
+    assert " ".join(read_columns(ax)[-1]) == "kill ×25"
 
 
 @pytest.mark.exhaustive(sample=2)

@@ -177,7 +177,7 @@ def test_symbols_leave_the_bars_free() -> None:
     session.kill("httpd")
     session.stop("httpd")
     ax = plot_board(session)
-    assert read_labels(ax, "symbol:1") == []  # Its label names the node.
+    assert read_labels(ax, "symbol:1") == []  # The fail count marks the lane.
     (disc,) = [patch.get_window_extent() for patch in ax.patches if patch.get_gid() == "shapes"]
     assert not any(patch.get_window_extent().overlaps(disc) for patch in ax.patches if "role:" in patch.get_gid())
     session.start("httpd")
@@ -185,7 +185,7 @@ def test_symbols_leave_the_bars_free() -> None:
         session.cleanup("httpd")
         session.kill("httpd")
     ax = plot_board(session)
-    assert (read_labels(ax, "symbol:4"), read_labels(ax, "column:4")) == ([], ["✓"])
+    assert (read_labels(ax, "symbol:4"), read_labels(ax, "column:4")) == ([], ["cleanup"])
 
 
 def test_failures_that_prepared_an_exercise_keep_their_restarts_and_claim_no_phases() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
+from math import inf
 from typing import Final, NamedTuple
 
 from hasim.replay.history.actions import HistoryAction, describe_action, find_action_steps
@@ -101,10 +102,11 @@ class TimelineBuilder:
         episodes = list_episodes(after_setup, history[first:])
         user_steps = [step for trace in traces for step in trace.user_steps]
         changes = [time for trace in traces for time in trace.changes]
-        joined = without_devices = join_steps(user_steps, episodes, changes)
+        setup_end = _find_setup_end(traces)
+        joined = without_devices = join_steps(user_steps, episodes, changes, setup_end)
         if timeline.fence_devices:
             changes = [time for trace in traces for time in trace.changes_without_devices]
-            without_devices = join_steps(user_steps, episodes, changes, hidden=timeline.fence_devices)
+            without_devices = join_steps(user_steps, episodes, changes, setup_end, hidden=timeline.fence_devices)
         timeline = replace(timeline, episodes=episodes, steps=joined, steps_without_devices=without_devices)
         self._timelines_by_action_count[actions] = last_world, timeline
         return timeline
@@ -210,6 +212,18 @@ def _read_drawn(sample: StateSample, hidden: Collection[str] = ()) -> tuple[obje
         thresholds = {name: value for name, value in thresholds.items() if name not in hidden}
         lanes = [{(name, node): each[name, node] for name, node in each if name not in hidden} for each in lanes]
     return outages, thresholds, lanes, sample.workers, sample.node_states, sample.fencing_states
+
+
+def _find_setup_end(traces: Sequence[_StepTrace]) -> float:
+    """Return when the first service ran or failed. A session that begins with a service has no setup."""
+    if traces[0].samples[0].catalog.services:
+        return -inf
+    for sample in chain.from_iterable(trace.samples for trace in traces):
+        catalog = sample.catalog
+        active = {name for name, _ in (*sample.roles, *sample.fail_counts)}
+        if any(active.intersection(catalog.members[service]) for service in catalog.services):
+            return sample.time
+    return inf
 
 
 def _find_recent_start(traces: Sequence[_StepTrace], actions: int) -> int:
@@ -323,7 +337,7 @@ def _sum_earlier_outages(
 ) -> tuple[dict[str, float], dict[str, float]]:
     """Return the seconds of downtime of each resource before the last trace, and those in which it was duplicated."""
     outages = [outage for trace in traces for outage in trace.earlier_outages]
-    backdated = _backdate_website((sample for sample, _ in outages), latest)
+    backdated = _backdate_outages((sample for sample, _ in outages), latest)
     downtime: dict[str, float] = {}
     duplicated: dict[str, float] = {}
     for sample, (_, seconds) in zip(backdated, outages, strict=True):
@@ -379,9 +393,9 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     changed = [next(same) for _, same in groupby(all_samples)]
     by_identity = {id(sample.catalog): sample.catalog for sample in reversed(changed)}
     configurations = list(by_identity.values())
-    # Drop the time before each first start, and count a web server's earlier outages for its present group.
+    # Drop the time before each first start, and count a service's earlier outages for its present group.
     started = _exclude_first_starts(changed, traces[0].started)
-    return list(_backdate_website(started, latest=configurations[0])), configurations
+    return list(_backdate_outages(started, latest=configurations[0])), configurations
 
 
 def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:
@@ -446,17 +460,32 @@ def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple
     return tuple(rows)
 
 
-def _backdate_website(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
-    """Yield the samples, with the web server's outages also counted for the group that it was later added to.
+def _backdate_outages(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
+    """Yield the samples, with the state of a service also counted for the group or clone that it later joined.
 
     For example, if "httpd" was down before it joined the group "web", then "web" counts as down at that time.
     """
-    members = {part.id for part in latest.resources[latest.website].parts} if latest.website else set()
+    successors = {member: service for service in latest.services for member in latest.members[service]}
+    if latest.website:  # There was no website without its server.
+        parts = latest.resources[latest.website].parts
+        for part in parts:
+            if not part.is_web_server:
+                successors.pop(part.id, None)
     for sample in samples:
-        server = sample.catalog.website  # The top-level resource that served the website at that time.
-        predates_group = server in members and latest.website not in sample.catalog.resources
-        if predates_group and server in sample.down:
-            yield replace(sample, down={**sample.down, latest.website: sample.down[server]})
+        catalog = sample.catalog
+        down: dict[str, str] = {}
+        providers: dict[str, tuple[str, ...]] = {}
+        for service in catalog.services:
+            successor = next(filter(None, map(successors.get, catalog.members[service])), None)
+            if successor is None or successor in catalog.resources:
+                continue
+            if service in sample.down:
+                down[successor] = sample.down[service]
+            elif service in sample.providers and successor != latest.website:  # A website has its client's view.
+                providers[successor] = sample.providers[service]
+        if down or providers:
+            providers = {name: nodes for name, nodes in providers.items() if name not in down}
+            yield replace(sample, down={**sample.down, **down}, providers={**sample.providers, **providers})
         else:
             yield sample
 

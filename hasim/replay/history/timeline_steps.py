@@ -57,8 +57,10 @@ class TimelineStep(NamedTuple):
         Whether an effect of the previous step may begin after this one, so that they need a common column.
     is_quiet : bool
         Whether it is a command that is no action on the cluster, and during which nothing changed in the timeline.
+    is_setup : bool
+        Whether it came before any service had run or failed.
     commands : tuple of TimelineStep
-        The steps that it stands for, if its verb is "commands".
+        The steps that it stands for, if its verb is "commands" or "setup".
     source : tuple
         Its inputs or the words of its command, which tell apart steps with the same label. They are never shown.
         A kill has none, because its process ID makes no difference.
@@ -76,6 +78,7 @@ class TimelineStep(NamedTuple):
     is_early: bool = False
     shares_column: bool = False
     is_quiet: bool = False
+    is_setup: bool = False
     commands: tuple[TimelineStep, ...] = ()
     source: tuple[object, ...] = ()
 
@@ -183,12 +186,13 @@ def join_steps(
     user_steps: Iterable[TimelineStep],
     episodes: Iterable[Episode],
     changes: Sequence[float],
+    setup_end: float,
     hidden: frozenset[str] = frozenset(),
 ) -> tuple[TimelineStep, ...]:
     """Return the steps of the user and of the cluster in order of time. Consecutive waits become one.
 
-    `changes` are the sorted times at which the timeline changes. The failures and expiries of the `hidden` resources
-    are no steps.
+    `changes` are the sorted times at which the timeline changes, and `setup_end` is when the first service ran or
+    failed. The failures and expiries of the `hidden` resources are no steps.
     """
     # An episode can repeat the trigger of an earlier one.
     cluster_steps = dict.fromkeys(step for episode in episodes for step in _list_cluster_steps(episode))
@@ -199,11 +203,11 @@ def join_steps(
             joined[-1] = joined[-1]._replace(seconds=round(joined[-1].seconds + step.seconds, 3))
         else:
             joined.append(step)
-    return tuple(_mark_steps(joined, changes))
+    return tuple(_mark_steps(joined, changes, setup_end))
 
 
-def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iterator[TimelineStep]:
-    """Yield the steps with `is_quiet` and `shares_column` set."""
+def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float], setup_end: float) -> Iterator[TimelineStep]:
+    """Yield the steps with `is_quiet`, `is_setup` and `shares_column` set."""
     actions = {*get_verb_specs()} - {"edit"}
     earlier_counts = [bisect_left(changes, time) for time in (*list_boundaries(steps), inf)]
     is_pending = False  # Whether an effect of the previous column may be yet to begin.
@@ -214,7 +218,8 @@ def _mark_steps(steps: Sequence[TimelineStep], changes: Sequence[float]) -> Iter
         is_wait = step.verb == "wait"
         is_simultaneous = step.time == action_time and not step.is_automatic
         shares_column = not is_wait and (is_simultaneous or (is_pending and step.is_early))
-        yield step._replace(is_quiet=not (is_action or has_changes), shares_column=shares_column)
+        is_quiet = not (is_action or has_changes)
+        yield step._replace(is_quiet=is_quiet, is_setup=step.time < setup_end, shares_column=shares_column)
 
         # The changes during an early step may all be due to the steps before it. A new resource counts as a change,
         # but is drawn only once it has started.

@@ -1,8 +1,10 @@
 """Browser tests that play the failover experiments by clicks alone."""
 
+from itertools import groupby
+
 import pytest
 
-from hasim.replay.log.verbs import format_verb, get_verb_specs
+from hasim.replay.log.verbs import format_verb
 from scripts import browser
 from tests.lab.lab_page import LAPTOP, LabPage
 
@@ -73,11 +75,12 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
     # The timeline has all actions, below their columns.
     page.wait_for_selector(".hasim-plot[aria-busy=false]")
     labels = page.locator(".hasim-plot [data-gid^='column:']:visible")
-    assert len(set(labels.evaluate_all("(all) => all.map((each) => each.dataset.gid)"))) == len(STEPS)
+    assert page.locator(".hasim-column").count() == len(STEPS)
     text = "".join("".join(labels.all_text_contents()).split())
-    for verb in ("kill", "cleanup", "force-move", "unmove", "move"):  # A verb that fits takes the place of its symbol.
-        text = text.replace(format_verb(verb, lang).replace(" ", ""), get_verb_specs()[verb].symbol)
-    assert [each for each in text if each in "✖✓→⇒↩"] == list("✖✖✖✖✖✖✓✓→⇒✖✖✖↩")
+    for verb in ("kill", "cleanup", "force-move", "unmove", "move"):
+        text = text.replace(format_verb(verb, lang).replace(" ", ""), f" {verb.upper()} ")
+    runs = [verb for verb, _ in groupby(word for word in text.split() if word.isupper())]  # A run may share a label.
+    assert runs == ["KILL", "CLEANUP", "MOVE", "FORCE-MOVE", "KILL", "UNMOVE"]
     plot = page.locator(".hasim-plots-pane").bounding_box()
     assert all(
         box["y"] + box["height"] <= plot["y"] + plot["height"] + 1
