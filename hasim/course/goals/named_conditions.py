@@ -14,7 +14,6 @@ from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
 from hasim.course.goals.changes import normalize_element
 from hasim.course.goals.commands import has_simulated_after, has_simulated_location, has_started_at_boot
-from hasim.course.goals.fence_loop import find_fence_loop
 from hasim.course.goals.queries import (
     find_element,
     fork_at_start,
@@ -394,7 +393,6 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "unequal-fencing-delays": has_unequal_fencing_delays,
     "delay-favors": is_favored_by_delay,
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
-    "fence-loop": lambda session: find_fence_loop(session.world) is not None,
     "recovers-in-order": recovers_in_order,
     "simulated-after": has_simulated_after,
     "simulated-location": has_simulated_location,

@@ -147,12 +147,14 @@ def test_reload_applies_new_configuration() -> None:
     )
 
 
-def test_pgrep_reads_pid_file_and_proc_access_is_unsupported() -> None:
+def test_pgrep_reads_pid_file_and_proc_shows_only_whether_a_process_exists() -> None:
     session, pid_file = Session("tutorial"), "/etc/httpd/run/httpd.pid"
     pid = session.run("node1", f"cat {pid_file}").stdout.strip()
     assert session.run("node1", f"pgrep -F {pid_file}").stdout.split() == [pid]
     assert "pidfile not valid" in session.run("node2", f"pgrep -F {pid_file}").stderr
-    for line in (f"[ -d /proc/{pid} ]", f"[[ -e /proc/{pid}/stat ]]", f"cat /proc/{pid}/cmdline", f"ls /proc/{pid}"):
+    for test in ("[ -d /proc/{} ]", "[[ -e /proc/{}/ ]]"):
+        assert [session.run("node1", test.format(number)).exit for number in (pid, 99999)] == [0, 1]
+    for line in (f"[[ -e /proc/{pid}/stat ]]", f"cat /proc/{pid}/cmdline", f"ls /proc/{pid}"):
         result = session.run("node1", line)
         assert (result.exit, "use kill -0" in result.stderr) == (3, True), line
 

@@ -95,7 +95,8 @@ class _Expression:
             return operand in self.context.shell.variables
         if operator not in UNARY:
             raise CommandUsageError(f"{self.name}: {operator}: unary operator expected", 2)
-        return evaluate_unary(self.context.tree, self.context.cwd, operator, operand)
+        processes = self.context.machine.processes.by_pid
+        return evaluate_unary(self.context.tree, self.context.cwd, operator, operand, lambda pid: pid in processes)
 
     def _binary(self, left: str, operator: str, right: str) -> bool:
         try:

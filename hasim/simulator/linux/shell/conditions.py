@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import FileSystem, FileType, normalize_path
@@ -22,10 +23,13 @@ def reject_process_path(path: str) -> None:
         raise Unsupported(f"{path} (to check a process, use kill -0 PID or ps -p PID)")
 
 
-def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str) -> bool:
+def evaluate_unary(tree: FileSystem, cwd: str, operator: str, operand: str, has_process: Callable[[int], bool]) -> bool:
     """Evaluate a unary test. The operand is a string for ``-n`` and ``-z``, otherwise a path."""
     if operator in ("-n", "-z"):
         return (operand != "") == (operator == "-n")
+    process = re.fullmatch(r"/proc/([1-9]\d{0,8})", normalize_path(operand, cwd))
+    if process and operator in ("-a", "-d", "-e", "-r"):
+        return has_process(int(process[1]))
     reject_process_path(normalize_path(operand, cwd))
     entry = tree.find(normalize_path(operand, cwd), follow=operator not in ("-L", "-h")) if operand else None
     if entry is None:

@@ -290,7 +290,7 @@ class ShellInterpreter:
             operator = condition.operator or "-n"
             if operator == "-v":
                 return left in self.state.variables
-            return evaluate_unary(self.host.tree, self.state.cwd, operator, left)
+            return evaluate_unary(self.host.tree, self.state.cwd, operator, left, self.host.has_process)
         if condition.operator in ("=", "==", "!="):
             return globbing.is_match(expander.expand_glob(condition.operands[1]), left) == (condition.operator != "!=")
         if condition.operator == "=~":

@@ -181,6 +181,9 @@ class ShellHost(Protocol):
     def now(self) -> float:
         """The simulated time, in seconds."""
 
+    def has_process(self, pid: int) -> bool:
+        """Return whether a process exists."""
+
     def write(self, path: str, text: str, *, append: bool) -> None:
         """Write to a file; raise OSError if it cannot be written."""
 

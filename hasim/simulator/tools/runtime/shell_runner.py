@@ -380,6 +380,10 @@ class MachineHost:
         """The simulated time, in seconds."""
         return self.sim.time / 1000
 
+    def has_process(self, pid: int) -> bool:
+        """Return whether a process exists."""
+        return self.run_once("/proc", lambda: pid in self.sim.machines[self.node].processes.by_pid)
+
     def run_once[T](self, label: str, effect: Callable[[], T]) -> T:
         """Return ``effect()``. `script_host` overrides this to skip it when a script is run again."""
         return effect()
