@@ -5,11 +5,15 @@ import { test } from "node:test";
 import { computeDockLayout } from "../src/extension/dock_layout";
 import type { InstanceData } from "../src/generated/messages";
 import {
+  type Content,
   chooseLayout,
+  computeHeight,
   countColumns,
+  describeContent,
   findSharedNotes,
   getFontSizes,
   listRuns,
+  shortenNames,
 } from "../src/widgets/cluster_view/layout";
 import { computeMenuPosition } from "../src/widgets/menu";
 import { createFrame, createNode } from "./factories";
@@ -20,9 +24,13 @@ const HEIGHTS = [200, 300, 420, 900];
 const LAPTOP = { width: 632, height: 250, ...getFontSizes(false, 680) };
 const PROJECTOR = { width: 798, height: 400, ...getFontSizes(true, 720) };
 
-const createInventory = (count: number) => ({
+const createContent = (count: number, fields: Partial<Content> = {}): Content => ({
   resources: Array.from({ length: count }, (_, index) => `web${index}`),
   group_count: 1,
+  nodeCount: 2,
+  hasClient: true,
+  hasDeviceRow: false,
+  ...fields,
 });
 
 test("grid has no empty columns, and cards are at least 70 pixels wide", () => {
@@ -63,9 +71,37 @@ test("font size follows the window height only in large mode", () => {
 });
 
 test("a small cluster has full detail at a legible size", () => {
-  const [laptop, projector] = [LAPTOP, PROJECTOR].map((room) => chooseLayout(createInventory(2), 2, room));
+  const [laptop, projector] = [LAPTOP, PROJECTOR].map((room) => chooseLayout(createContent(2), room));
   assert.deepEqual([laptop.density, projector.density], ["full", "full"]);
   assert.ok(laptop.size >= 12 && projector.size >= 20);
+});
+
+test("a diagram takes the height that its content needs, and never more than its room", () => {
+  const getHeight = (content: Content) => computeHeight(chooseLayout(content, PROJECTOR));
+  assert.ok(getHeight(createContent(2)) < 0.85 * PROJECTOR.height);
+  assert.ok(getHeight(createContent(2)) < getHeight(createContent(2, { hasDeviceRow: true })));
+  for (const nodeCount of NODE_COUNTS)
+    for (const count of [0, 1, 5, 40])
+      assert.ok(getHeight(createContent(count, { nodeCount })) <= PROJECTOR.height + 1);
+});
+
+test("a new device does not change the style of the cards", () => {
+  for (const room of [LAPTOP, PROJECTOR]) {
+    const [before, after] = [false, true].map((hasDeviceRow) => chooseLayout(createContent(2, { hasDeviceRow }), room));
+    assert.deepEqual([after.density, after.size], [before.density, before.size]);
+  }
+});
+
+test("a cluster that is down keeps its content", () => {
+  const content = createContent(3);
+  assert.equal(describeContent(createFrame({ nodes: [createNode("a"), createNode("b")] }), content), content);
+});
+
+test("names that do not fit lose only what they share", () => {
+  assert.deepEqual(shortenNames(["web01.lan", "web02.lan"], 9), ["web01.lan", "web02.lan"]);
+  assert.deepEqual(shortenNames(["web01.example.com", "web02.example.com"], 9), ["web01", "web02"]);
+  assert.deepEqual(shortenNames(["production-db-9", "production-db-10"], 6), ["…db-9", "…db-10"]);
+  assert.deepEqual(shortenNames(["alpha-database", "bravo-database"], 6), ["alpha-database", "bravo-database"]);
 });
 
 test("only a note that several resources show is shared", () => {
@@ -75,7 +111,7 @@ test("only a note that several resources show is shared", () => {
 });
 
 test("detail is reduced before text becomes smaller than 11 px", () => {
-  const layouts = Array.from({ length: 100 }, (_, count) => chooseLayout(createInventory(count), 2, LAPTOP));
+  const layouts = Array.from({ length: 100 }, (_, count) => chooseLayout(createContent(count), LAPTOP));
   const densities = layouts.map(({ density }) => density);
   assert.deepEqual(
     densities.filter((density, index) => density !== densities[index - 1]),

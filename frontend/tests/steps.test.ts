@@ -9,6 +9,7 @@ import {
   hasArrivals,
   listEvents,
   locateFrame,
+  recallFencing,
   resolveSeek,
 } from "../src/widgets/cluster_view/steps";
 import { createFrame, createInstance, createNode } from "./factories";
@@ -80,4 +81,13 @@ test("a seek stays in the page unless it leaves the events that the page has", (
   );
   assert.deepEqual(resolveSeek({ offset: -1 }, 0, events, middle), { offset: -1 });
   assert.deepEqual(resolveSeek({ offset: 1 }, 1, events, middle), { offset: 1 });
+});
+
+test("the result of a step says who fenced a node that has rejoined", () => {
+  const fencing = [{ origin: "node1", target: "node2", phase: "done", request: "" }];
+  const facts = { node2: [{ icon: "fence", tone: "error", text: "fenced by node1", countdown: null }] };
+  const [fenced, rejoined] = [createFrame({ fencing, facts }), createFrame({})];
+  assert.deepEqual(recallFencing(rejoined, [fenced, rejoined], ["node2"]), fenced);
+  assert.deepEqual(recallFencing(fenced, [fenced], ["node2"]), fenced);
+  assert.deepEqual(recallFencing(rejoined, [fenced, rejoined], ["node1"]), rejoined);
 });

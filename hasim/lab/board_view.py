@@ -166,7 +166,7 @@ class BoardView:
     def refresh_if_stale(self) -> None:
         """Refresh the Board if it is on screen and its session was changed elsewhere."""
         if self._listener.visible and self.controller.is_stale:
-            self.controller.refresh()
+            self.controller.show_outside_change()
 
     def open_menu(self, pick: str) -> None:
         """Open the overflow menu, or the context menu of a selection in the diagram, such as "node:node1"."""
@@ -336,6 +336,7 @@ class BoardView:
         """Show only the last step of the new session, and discard the panels if it may have other nodes."""
         controller = self.controller
         self.animator.show_as_opened()
+        self.cluster_widget.opened_count += 1
         controller.scored = ""
         if has_same_start(change["old"].current.replay.header, controller.session.replay.header):
             return

@@ -137,6 +137,6 @@ def refresh_pending_boards() -> None:
         view = _PENDING_VIEWS.pop()
         is_newest = CURRENT.views_by_session.get(id(view.controller.session)) is view
         if is_newest and view.controller.is_stale:
-            view.controller.refresh()
+            view.controller.show_outside_change()
         else:
             view.refresh_if_stale()

@@ -201,6 +201,7 @@ class HostView:
     """A host outside the cluster and the nodes that cannot reach it.
 
     `kind` is "gateway", "fence", "quorum", "sbd" or "other". `devices` are the fence resources that use the host.
+    `is_used` is false for a gateway that the configuration does not name and that has no fault.
     """
 
     name: str
@@ -208,6 +209,7 @@ class HostView:
     down: bool = False
     unreachable_from: tuple[str, ...] = ()
     devices: tuple[str, ...] = ()
+    is_used: bool = True
 
     @property
     def gateway(self) -> bool:

@@ -353,6 +353,7 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
             down=name in network.down,
             unreachable_from=tuple(cut_off),
             devices=fence_ids_by_address.get(name, ()),
+            is_used=name in needed,
         )
 
 

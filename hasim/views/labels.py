@@ -24,10 +24,13 @@ _STATE_MESSAGES = {
 }
 
 
-def list_node_labels(node: NodeView, lang: str) -> list[str]:
+def list_node_labels(node: NodeView, lang: str, *, has_resources: bool = False) -> list[str]:
     """Return the status labels of a node, the most important one last."""
     explained = f"caption.node.{node.state}"  # Some words are followed by their meaning.
-    state = translate(explained if has_message(explained) else NODE_STATES[node.state].message, lang)
+    is_contradicted = node.state == "standby" and has_resources  # They are still stopping, or have failed to.
+    state = translate(
+        explained if has_message(explained) and not is_contradicted else NODE_STATES[node.state].message, lang
+    )
     if node.is_broken:
         state = translate("caption.node.broken", lang)
     if node.kind:
@@ -40,9 +43,9 @@ def list_node_labels(node: NodeView, lang: str) -> list[str]:
     return labels
 
 
-def label_node(node: NodeView, lang: str) -> str:
+def label_node(node: NodeView, lang: str, *, has_resources: bool = False) -> str:
     """Return the status of a node as one line."""
-    return join_with_commas(list_node_labels(node, lang), lang)
+    return join_with_commas(list_node_labels(node, lang, has_resources=has_resources), lang)
 
 
 def label_client(client: ClientView, lang: str) -> str:

@@ -15,6 +15,7 @@ from hasim.core.moves import read_destinations
 from hasim.core.properties import get_flag
 from hasim.replay.editing.settings import has_fence_device
 from hasim.simulator.linux.network.state import Network
+from hasim.simulator.linux.services.httpd import find_listeners
 from hasim.simulator.linux.storage import drbd
 from hasim.simulator.linux.storage.disks import SHARED_DISKS, DiskStorage, get_parent_disk
 from hasim.simulator.linux.storage.mounting import CLUSTER_TYPES
@@ -31,6 +32,7 @@ from hasim.simulator.stack.sbd.inquisitor import predict_reset
 from hasim.simulator.stack.sbd.watchdog_checks import get_watchdog_timeout
 from hasim.simulator.stack.status.cluster_status import ClusterStatus, get_current_cib
 from hasim.simulator.stack.status.fencing_status import is_retry, list_current_operations
+from hasim.simulator.stack.status.http_client import PORT
 
 _MIN_FENCE_DELAY_MS: Final = 500
 """The minimum wait in milliseconds that counts as a fencing delay. Shorter waits are caused by a busy device."""
@@ -161,6 +163,8 @@ class Mechanisms:
     disks, mounts, replicas : tuple of DiskView, MountView and ReplicaView
     monitors : mapping of (str, str) to Countdown
         The next recurring monitor, by primitive and node.
+    web_servers : mapping of str to str
+        The name of the process that listens for HTTP requests.
     """
 
     votes: Mapping[str, VoteCount] = field(default_factory=dict)
@@ -182,6 +186,7 @@ class Mechanisms:
     mounts: tuple[MountView, ...] = ()
     replicas: tuple[ReplicaView, ...] = ()
     monitors: Mapping[tuple[str, str], Countdown] = field(default_factory=dict)
+    web_servers: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def severed(self) -> frozenset[frozenset[str]]:
@@ -224,6 +229,7 @@ def collect_mechanisms(world: World, reports: Mapping[str, ClusterStatus]) -> Me
         mounts=tuple(_collect_mounts(world.storage)),
         replicas=tuple(_collect_replicas(sim)),
         monitors=_collect_monitors(world),
+        web_servers=dict(_collect_web_servers(world)),
     )
 
 
@@ -493,6 +499,13 @@ def _collect_replicas(sim: Simulation) -> Iterator[ReplicaView]:
             else:
                 connection = "Connecting"
             yield ReplicaView(node, resource, replica.role, replica.disk_state, connection)
+
+
+def _collect_web_servers(world: World) -> Iterator[tuple[str, str]]:
+    """Yield each node on which a web server listens, with the name of its process."""
+    for node in world.nodes:
+        for process in find_listeners(world.machines[node], "", PORT, strict=False):
+            yield node, process.name
 
 
 def _collect_monitors(world: World) -> dict[tuple[str, str], Countdown]:

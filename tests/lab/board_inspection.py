@@ -47,9 +47,9 @@ def get_widget_states(board: Board) -> set[str]:
     return {json.dumps(state, default=str, ensure_ascii=False) for state in plain}
 
 
-def request_plot(board: Board, page: int | None = None, width: int = 640) -> dict[str, Any]:
+def request_plot(board: Board, page: int | None = None, width: int = 640, only: str = "") -> dict[str, Any]:
     """Request the plots, by default at the size that they have on a laptop, and return the reply."""
-    request = {"width": width, "height": 245, "dark": False, "only": "", "version": 0, "page": page}
+    request = {"width": width, "height": 245, "dark": False, "only": only, "version": 0, "page": page}
     return dict(board.view.plots.create_reply(request))
 
 

@@ -7,7 +7,7 @@ import pytest
 from ipywidgets.widgets import widget
 from traitlets import TraitError
 
-from hasim.lab import Board
+from hasim.lab import Board, kernel
 from hasim.lab.magics import shell
 from hasim.lab.widgets.html_fragments import render_log
 from hasim.session import Session
@@ -17,6 +17,21 @@ from tests.support.plot_oracle import assert_plots_match
 
 def where(board: Board, resource: str) -> list[str]:
     return board.session.running()[resource]
+
+
+def test_change_by_a_cell_clears_the_log_of_the_last_click(board: Board) -> None:
+    board.standby("node1")
+    board.undo()
+    assert board.controller.outcome.lines == ["(undo the last step)"]
+    board.session.standby("node2")
+    kernel.refresh_pending_boards()
+    assert board.controller.outcome.lines == []
+
+
+def test_opened_session_does_not_inherit_the_selection(board: Board) -> None:
+    board.controller.select("vip")
+    board.open(Session("tutorial"))
+    assert (board.controller.selected, board.controller.followed) == ("httpd", "")
 
 
 def test_three_kills_fail_over_and_undo_reverts_each(board: Board) -> None:

@@ -87,6 +87,35 @@ def test_gateway_recedes_unless_it_has_a_fault() -> None:
     assert draw(session)["devices"][0]["is_needed"]
 
 
+def test_gateway_is_drawn_only_if_it_is_used_or_has_a_fault() -> None:
+    session = start("property stonith-enabled=false", nodes=THREE)
+    session.fault("unplug", node="node3")
+    assert not draw(session)["devices"]
+    session.fault("unreachable", node="node1", host="192.168.0.1")
+    assert [device["note"] for device in draw(session)["devices"]] == ["✂ node1"]
+
+
+def test_web_server_is_a_fact_until_the_cluster_has_a_service() -> None:
+    session = Session("two-servers")
+    assert not draw(session)["facts"]
+    session.run("node2", "systemctl start httpd")
+    facts = draw(session)["facts"]
+    assert [(node, fact["text"]) for node in facts for fact in facts[node]] == [
+        ("node2", "web server (httpd) running outside the cluster")
+    ]
+    session.run("node1", "crm -F configure primitive httpd ocf:heartbeat:apache")
+    session.settle()
+    assert not draw(session)["facts"]
+
+
+def test_standby_node_claims_to_run_nothing_only_if_that_is_true() -> None:
+    slow = "primitive slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s op monitor"
+    session = start(f"property stonith-enabled=false\n{slow} interval=30s timeout=30s")
+    session.standby("node2")
+    session.standby("node1")
+    assert [node["short_label"] for node in draw(session)["nodes"]] == ["standby", "standby: runs no resources"]
+
+
 def test_fence_device_is_on_a_card_only_if_its_resource_has_failed() -> None:
     def list_resources() -> list[str]:
         return [item["id"] for node in draw(session)["nodes"] for item in node["resources"]]
@@ -221,7 +250,7 @@ def test_fencing_is_shown_from_delay_until_target_rejoins() -> None:
     session.fault("power-off", node="node2")
     session.wait(10)
     frame = draw(session)
-    assert [device["title"] for device in frame["devices"]] == ["Fence device switch", "Gateway"]
+    assert [device["title"] for device in frame["devices"]] == ["Fence device switch"]
     route = {"origin": "node1", "target": "node2"}
     assert frame["fencing"] == [route | {"phase": "pending", "request": "request: fence node2"}]
     assert "UNCLEAN" in list_facts(session, "node2")[0]

@@ -104,6 +104,7 @@ export interface ClientData {
 
 export interface ClusterWidgetState {
   board: string;
+  opened_count: number;
   present: PresentData | null;
   scores: ScoreOverlayData | null;
   view_data: AnimationData | null;
@@ -336,6 +337,7 @@ export interface PhaseDetails {
 
 export interface PlotReply {
   request: PlotRequest;
+  only: string;
   revision: number;
   time: number;
   status: string;

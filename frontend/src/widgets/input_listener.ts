@@ -13,8 +13,10 @@ const LINK = "[data-hasim-link], [data-hasim-item]"; // opens a panel, or runs a
 const TEXT_INPUT =
   "textarea, select, [contenteditable=true], .cm-editor, .hasim-editor, input:not([type=checkbox]):not([type=button])";
 const ONE_LINE_FIELD = "select, .hasim-what-if-command input";
-// After a click, these buttons may do something else, or give their place to another: Move may offer to force the move.
-const CHANGING_BUTTON = ".hasim-action-move, .hasim-lecture-next, .hasim-lecture-reveal, .hasim-lecture-resume";
+// After a click, these buttons may do something else, or give their place to another: Move may offer to force the move,
+// and Add has the next suggested name.
+const CHANGING_BUTTON =
+  ".hasim-action-move, .hasim-lecture-next, .hasim-lecture-reveal, .hasim-lecture-resume, .hasim-builder-add-resource";
 const OVERFLOW = "overflow"; // the selection that represents the toolbar's menu button
 const MENU_BUTTONS: Record<string, string> = { [OVERFLOW]: ".hasim-action-more", cleanup: ".hasim-action-cleanup" };
 const TERMINAL_KEY = "m";
@@ -256,7 +258,7 @@ function listen(root: HTMLElement, { model, signal }: ViewContext<InputListenerS
     send({ key: event.key });
   }
 
-  /** Drop the second click of a double click, which would otherwise force a move or reveal an answer. */
+  /** Drop the second click of a double click, which would otherwise force a move, reveal an answer, or add a second resource. */
   function ignoreRepeatedClick(event: MouseEvent) {
     if (event.detail > 1 && getTarget(event)?.closest(CHANGING_BUTTON)) consume(event);
   }

@@ -47,7 +47,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   plot.ariaBusy = "true";
   el.append(plot, stepper);
 
-  let largeKind: "placement" | "failcounts" = "failcounts"; // the diagram already shows the placement
+  let largeKind: "placement" | "failcounts" = "failcounts"; // if only one plot fits
   let box = { width: 0, height: 0, zoom: 1 }; // cached, because measuring would force a layout before the first frame
   let pendingKey = "";
   let timer = 0;
@@ -70,6 +70,7 @@ export function render({ model, el, signal }: ViewContext<PlotWidgetState>): voi
   function mount(reply: PlotReply) {
     const { svg, status, request } = reply;
     shown = reply;
+    switcher.hidden = !reply.only;
     if (svg) image.innerHTML = svg;
     else image.textContent = status;
     image.role = svg ? "img" : "status";

@@ -1,7 +1,7 @@
 const MIN_WIDTH_PX = 230;
 const MIN_SIDE_BY_SIDE_WIDTH_PX = 400;
 const MIN_HEIGHT_PX = 150;
-const MIN_LARGE_HEIGHT_PX = 120; // a projector has only one plot, and its key takes one row
+const MIN_LARGE_HEIGHT_PX = 120; // a projector may have only one plot, whose key takes one row
 const MIN_STACKED_HEIGHT_PX = 300; // as in plotting/overview.py, which arranges the plots
 const LARGE_ZOOM = 20 / 11; // makes the smallest text 20 px high in a window of LARGE_WINDOW_HEIGHT_PX
 const LARGE_WINDOW_HEIGHT_PX = 720;

@@ -14,7 +14,7 @@ from hasim.core.resource import Group, Primitive
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain import categories
-from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, list_cause_nodes, merge_by_kind
+from hasim.explain.cause import Cause, CauseDepth, ResourceDependency, format_names, list_cause_nodes, merge_by_kind
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.causes.placement import explain_first_restart, select_deciding
 from hasim.explain.causes.resource import ResourceExplainer
@@ -522,4 +522,5 @@ class DeciderFinder(ReactionWriter):
         rule = _name_quorum_rule(ring, cluster.options.no_quorum_policy)
         setting = "" if ring.quorate else "no-quorum-policy"
         votes = {"total": ring.total, "expected": ring.expected, "needed": ring.quorum}
-        return [self._build_clause(f"{prefix}.{rule}", setting=setting, node=node, **votes)]
+        members = {"nodes": format_names(ring.members, self.lang), "count": len(ring.members)}
+        return [self._build_clause(f"{prefix}.{rule}", setting=setting, node=node, **votes, **members)]

@@ -78,6 +78,7 @@ class BoardController(ObservableBoardState):
         self.prediction_log.graded.clear()
         note = note or translate("save.opened", self.lang, count=len(session.history))
         self.replace_branches(BranchSet(session, self.lang), note)
+        self.select("")  # The toolbar and the timeline choose again, even if the old name also exists here.
 
     def explain(self, name: str) -> None:
         """Request the explanation of a resource or node, unless results are hidden."""

@@ -133,7 +133,9 @@ class ObservableBoardState(HasTraits):
 
     def tick(self, seconds: float, *, refresh: bool = False) -> bool:
         """Advance time. If an event occurred or `refresh` is set, refresh all widgets and return True."""
-        refresh = refresh or self.is_stale
+        if self.is_stale:  # A cell or a callback has acted.
+            self.outcome = StepOutcome()
+            refresh = True
         start = self.session.world.time
         self.is_ticking = True
         try:
@@ -184,6 +186,10 @@ class ObservableBoardState(HasTraits):
         """Show the outcome of inputs that were applied elsewhere, for example by a cell."""
         self.outcome = outcome
         self.refresh()
+
+    def show_outside_change(self) -> None:
+        """Show a change that a cell or a callback made to the session. It outdates the log of the last step."""
+        self.show_outcome(StepOutcome())
 
     def handle_error(self, error: Exception) -> str:
         """Log an unexpected exception and return the message for the user."""

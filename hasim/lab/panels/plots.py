@@ -16,14 +16,16 @@ from hasim.lab.notebook import CELL
 from hasim.lab.widgets.base import ObservingView
 from hasim.lab.widgets.cluster_view import ClusterAnimator
 from hasim.lab.widgets.frontend_widget import FrontendWidget, create_json_trait
-from hasim.plotting.rendering import RENDER_LOCK, render_moments
+from hasim.plotting.rendering import RENDER_LOCK, measure_plots_size, render_moments
 from hasim.plotting.timeline_page import TimelinePage
+from hasim.session import Session
 from hasim.views.palette import DARK, LIGHT
 
 
 class PlotRequest(TypedDict):
     """The page's request for an image. The size is in CSS pixels, and `only` names one of the plots or is "".
 
+    A request for only the timeline gets both plots if they can be read.
     `page` counts the pages of the timeline from the latest, or is None to follow the diagram.
     """
 
@@ -36,9 +38,13 @@ class PlotRequest(TypedDict):
 
 
 class PlotReply(TypedDict):
-    """The image of the animation `revision` up to `time`, or else a `status`. Without either, the page asks again."""
+    """The image of the animation `revision` up to `time`, or else a `status`. Without either, the page asks again.
+
+    `only` names the plot that the image has, or is "" if it has both.
+    """
 
     request: PlotRequest
+    only: str
     revision: int
     time: int
     status: str
@@ -101,6 +107,7 @@ class PlotsPanel(ObservingView):
             session, snapshot = self._source
             reply = PlotReply(
                 request=request,
+                only=request["only"],
                 revision=self._animator.revision,
                 time=max((moment.time for moment in moments), default=0),
                 status=get_plot_status(lang),
@@ -112,16 +119,24 @@ class PlotsPanel(ObservingView):
             if CELL.is_running or reply["status"]:
                 return reply
             try:
+                source = session if session.world is snapshot.world else snapshot  # The session caches the timeline.
+                if request["only"] == "failcounts" and _has_room_for_both(source, request):
+                    reply["only"] = ""
                 reply["svg"], reply["alt"], reply["pages"] = render_moments(
-                    session if session.world is snapshot.world else snapshot,  # The session caches the timeline.
+                    source,
                     moments,
                     (request["width"], request["height"]),
                     DARK if request["dark"] else LIGHT,
                     lang=lang,
                     selected=self._controller.followed,
-                    only=request["only"],
+                    only=reply["only"],
                     page=request["page"],
                 )
             except Exception as error:  # Otherwise the plots would stay grayed out without an explanation.
                 reply["status"] = translate("report.failed", lang, error=report_error(error))
             return reply
+
+
+def _has_room_for_both(session: Session, request: PlotRequest) -> bool:
+    width, height = measure_plots_size(session)
+    return width <= request["width"] and height <= request["height"]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 from html import escape
+from typing import Final
 
 import ipywidgets as widgets
 
@@ -30,6 +31,13 @@ from hasim.lab.widgets.base import (
 )
 from hasim.views.palette import THEME
 
+_MOVE_WIDTH_EM: Final = 8.2
+"""The width of the Move button for a node name of up to `_SHORT_NAME_LENGTH` characters, and for a forced move."""
+_SHORT_NAME_LENGTH: Final = 5
+_CHARACTER_WIDTH_EM: Final = 0.55
+_MAX_SHORT_NAMES_LENGTH: Final = 18
+"""The characters of the longest resource and node names together, beyond which other buttons lose some width."""
+
 
 class Toolbar(ObservingView):
     """A toolbar for killing, cleaning up or moving the selected resource, with undo, terminal and menu buttons."""
@@ -47,6 +55,7 @@ class Toolbar(ObservingView):
         self._kill = self._create_button("toolbar.kill", self._on_kill, button_style="danger", icon="bolt")
         self._cleanup = self._create_button("toolbar.cleanup", clean_up)
         self._move = self._create_button("toolbar.move", self._on_move)
+        self._move.layout = widgets.Layout()
         self._what_if = self._create_button("panel.what_if", controller.toggle_what_if)
         self._undo = self._create_button("board.undo", controller.undo, icon="undo")
         self._terminal = self._create_button("panel.terminal", toggle_terminal, icon="terminal")
@@ -148,6 +157,15 @@ class Toolbar(ObservingView):
             controller.selected = choose_resource(session, self._selected) or ""
         set_options(self._resource, resources)
         self._resource.value = self._selected or None
+        self._fit_names(resources)
+
+    def _fit_names(self, resources: tuple[str, ...]) -> None:
+        """Make room for the longest names, so that the buttons keep their places whichever names they show."""
+        node_length = max(map(len, self._controller.session.nodes))
+        resource_length = max(map(len, resources), default=0)
+        width_em = _MOVE_WIDTH_EM + _CHARACTER_WIDTH_EM * max(0, node_length - _SHORT_NAME_LENGTH)
+        self._move.layout.min_width = f"calc({width_em:.2f} * var(--jp-widgets-font-size))"
+        set_class(self.widget, "hasim-long-names", node_length + resource_length > _MAX_SHORT_NAMES_LENGTH)
 
     def _update_move(self, selection_obstacle: str) -> None:
         """Make the Move button offer a move, or a forced move if the last one has had no effect.

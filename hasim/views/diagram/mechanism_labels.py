@@ -7,7 +7,7 @@ from math import ceil
 from typing import Final
 
 from hasim.i18n import format_list, translate
-from hasim.views.cluster import MEMBER_STATES, ClusterView, HostView, NodeView, Selection
+from hasim.views.cluster import ADDRESS, MEMBER_STATES, ClusterView, HostView, NodeView, Selection
 from hasim.views.connectivity import find_broken_links, group_nodes
 from hasim.views.diagram.data import (
     BrokenLinkData,
@@ -30,7 +30,7 @@ def serialize_mechanisms(view: ClusterView, lang: str) -> MechanismsData:
     mechanisms = view.mechanisms
     groups = group_nodes(view)
     devices = [_serialize_disk(view, disk, lang) for disk in mechanisms.disks]
-    devices += [_serialize_host(view, host, lang) for host in view.hosts]
+    devices += [_serialize_host(view, host, lang) for host in view.hosts if host.is_used]
     devices.sort(key=lambda device: device["icon"] in ("gateway", "other"))  # These come last.
     facts = {node.name: list(_list_facts(view, node, lang)) for node in view.nodes}
     # An arrow would suggest that a manual confirmation powers the node off.
@@ -202,6 +202,10 @@ def _list_facts(view: ClusterView, node: NodeView, lang: str) -> Iterator[FactDa
     name = node.name
     if name in mechanisms.frozen:
         yield _create_fact("failure", "error", translate("diagram.frozen", lang))
+    # Once a resource could be the web server, the card shows that resource instead.
+    has_services = any(not resource.is_helper and resource.kind != ADDRESS for resource in view.resources)
+    if name in mechanisms.web_servers and not has_services:
+        yield _create_fact("service", "ok", translate("diagram.web_server", lang, program=mechanisms.web_servers[name]))
     yield from _list_storage_facts(view, name, lang)
     for number, unplugged in enumerate(mechanisms.unplugged):
         if name in unplugged:

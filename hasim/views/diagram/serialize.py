@@ -90,6 +90,7 @@ def _serialize_node(
     """Serialize the card of a node, with its instances and the `stopped` ones that last ran on it."""
     positions = {item.id: position for position, item in enumerate(view.resources)}
     resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
+    has_resources = bool(resources)
     for instance in stopped:
         if instance.node.name == node.name:
             resources.append({**_serialize_instance(instance, positions, lang), "state": "stopped", "note": ""})
@@ -98,7 +99,7 @@ def _serialize_node(
     resources = [item for item in resources if not (item["is_helper"] and item["id"] in drawn_devices)]
     # Leave quorum out of the short label if the diagram draws partitions, because they already show it.
     labeled_node = replace(node, quorate=None) if view.has_network else node
-    short_label = list_node_labels(labeled_node, lang)[-1]  # The most important label.
+    short_label = list_node_labels(labeled_node, lang, has_resources=has_resources)[-1]  # The most important label.
     style = classify_node(view, node)
     if style == "fenced":
         short_label = NODE_STATES[style].format_word(lang) + translate("list.separator", lang) + short_label
@@ -108,7 +109,7 @@ def _serialize_node(
         "style": style,
         "kind": node.kind,
         "host": node.host,
-        "label": label_node(node, lang),
+        "label": label_node(node, lang, has_resources=has_resources),
         "short_label": short_label,
         "dc": node.dc,
         "quorate": node.quorate,

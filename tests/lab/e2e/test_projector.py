@@ -92,12 +92,46 @@ def test_projector_shows_every_fail_count_and_captures_keyboard_until_escape(lab
     page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
     problems = kill_until_both_nodes_give_up(lab_page)
     lab_page.save_screenshot("projector")
+    assert "Placement" in page.evaluate(LIST_PLOT_TEXTS)
+    assert not page.locator(".hasim-plot-switch").is_visible()
     keys.press("Escape")
     page.wait_for_selector(".hasim-fullscreen", state="detached")
     assert page.locator(".jp-Notebook .jp-CodeCell").count() == 3
     page.click(".jp-Notebook .cm-content >> nth=0")  # The notebook accepts input again.
     page.wait_for_selector(".jp-Notebook .cm-focused")
     assert problems == []
+
+
+OWN_CLUSTER = """from hasim import Cluster
+from hasim.lab import Board
+cluster = Cluster(["db-prod-01", "db-prod-02", "db-prod-03"])
+for name in ("postgresql-primary", "fs_pgdata_volume", "vip_webfront"):
+    cluster.add_resource(name, migration_threshold=3)
+cluster.add_group("grp_database", ["fs_pgdata_volume", "postgresql-primary"])
+cluster.move("grp_database", "db-prod-02")
+cluster.kill("postgresql-primary")
+board = Board(cluster)
+board.large = True
+board"""
+LIST_CUT_CONTROLS = """() => [...document.querySelectorAll(".hasim-large .hasim-toolbar :is(button, select)")]
+  .filter((each) => {
+    const shown = each.getBoundingClientRect().width;
+    each.style.minWidth = "max-content";
+    const needed = each.getBoundingClientRect().width;
+    each.style.minWidth = "";
+    return needed > shown + 1;
+  }).map((each) => each.textContent)"""
+
+
+@pytest.mark.exhaustive
+def test_long_names_are_whole_on_a_projector(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size(PROJECTOR)
+    lab_page.open_lab(OWN_CLUSTER)
+    page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+    assert page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX) == [True]
+    assert page.evaluate(LIST_CUT_CONTROLS) == page.evaluate(FIND_OBSCURED_CONTROLS) == []
+    assert not any("…" in text for text in page.evaluate(LIST_PLOT_TEXTS))
 
 
 @pytest.mark.exhaustive

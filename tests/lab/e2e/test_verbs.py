@@ -1,5 +1,6 @@
 """Browser tests that play the failover experiments by clicks alone."""
 
+import re
 from itertools import groupby
 
 import pytest
@@ -72,10 +73,12 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
         assert page.locator(".hasim-unmove:visible").count() == len(constraints)
         assert [part.bounding_box() for part in still] == boxes
 
-    # The timeline has all actions, below their columns.
+    # The timeline has the latest actions below their columns, and a link that counts the others.
     page.wait_for_selector(".hasim-plot[aria-busy=false]")
     labels = page.locator(".hasim-plot [data-gid^='column:']:visible")
-    assert page.locator(".hasim-column").count() == len(STEPS)
+    link = "".join(page.locator(".hasim-plot [data-gid^='page:']:visible").all_text_contents())
+    earlier_count = sum(map(int, re.findall(r"\d+", link)))
+    assert page.locator(".hasim-column").count() + earlier_count == len(STEPS)
     text = "".join("".join(labels.all_text_contents()).split())
     for verb in ("kill", "cleanup", "force-move", "unmove", "move"):
         text = text.replace(format_verb(verb, lang).replace(" ", ""), f" {verb.upper()} ")

@@ -214,6 +214,12 @@ def test_question_shows_the_policy_that_its_scene_sets() -> None:
     assert len(frame["partitions"]) == 1
 
 
+def test_caption_names_every_node_that_keeps_quorum() -> None:
+    board = play_until_question("07-quorum", 2)
+    board.hidden = False
+    assert "node1 and node2 have quorum with 2 of 3 votes" in board.caption
+
+
 def test_question_about_a_split_shows_two_node() -> None:
     (frame,) = play_until_question("08-fencing", 1).view.cluster_widget.view_data["frames"]
     assert [partition["votes"]["note"] for partition in frame["partitions"]] == ["two_node"]

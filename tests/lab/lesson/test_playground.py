@@ -220,11 +220,12 @@ def test_database_follows_the_web_server_without_typing(lab_page: Any, edition: 
     lab_page.run_cell("playground")
     lab_page.wait_for_board()
     lab_page.open_playground_tab("build")
-    page.click(".hasim-builder-add-resource")
+    page.dblclick(".hasim-builder-add-resource")
     lab_page.wait_for_resource("db", "node2")
     page.click(".hasim-builder-add-constraint")
     lab_page.wait_for_resource("db", "node1")
     lab_page.wait_for_text(".hasim-builder-message", "colocation")
+    assert page.locator(".hasim-resource:visible", has_text="app").count() == 0  # The second click added nothing.
     lab_page.save_screenshot("playground")
     lab_page.open_playground_tab("cluster")
     page.select_option(".hasim-playground-nodes select", label="3")

@@ -24,6 +24,16 @@ def test_each_plot_can_be_chosen_and_saved(board: Board, kind: str) -> None:
     assert signatures == {f"hasim-{kind}-0s.png": b"\x89PNG", f"hasim-{kind}-0s.svg": b"<?xm"}
 
 
+@pytest.mark.parametrize(
+    ("width", "wanted", "shown"),
+    [(676, "failcounts", ""), (283, "failcounts", "failcounts"), (676, "placement", "placement")],
+)
+def test_projector_gets_both_plots_if_they_fit(board: Board, width: int, wanted: str, shown: str) -> None:
+    reply = request_plot(board, width=width, only=wanted)
+    assert reply["only"] == shown
+    assert (">Placement<" in reply["svg"]) == (shown != "failcounts")
+
+
 def test_plots_update_after_each_step_and_undo(board: Board) -> None:
     before = request_plot(board)
     board.standby("node1")

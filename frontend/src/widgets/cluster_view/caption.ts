@@ -11,6 +11,12 @@ export const shortenLogLine = (line: string) =>
     .replace(/ \| .*/, "")
     .replace(/\s+(notice:?\s+)?/g, " ");
 
+const HYPHENATED_NAME = /((?<![\w.-])(?=[\w.-]{1,24}(?![\w.-]))[a-z][\w.]*(?:-\w[\w.]*)+)/i;
+
+/** Return the parts of a text, with an element around each name that a browser would break at a hyphen. */
+const protectNames = (text: string) =>
+  text.split(HYPHENATED_NAME).map((part, index) => (index % 2 ? createElement("span", "hasim-name", part) : part));
+
 export function createCaption(signal: AbortSignal) {
   let animationId = "";
   let isOnScreen = false;
@@ -48,7 +54,8 @@ export function createCaption(signal: AbortSignal) {
     /** Show the text of a frame or the headline of the result, unless a question replaces it. */
     showFrame(frame: { text: string; question: string; link: string; translation: string }) {
       text.setAttribute("aria-live", "off"); // the cluster view announces only the result
-      headline.replaceChildren(frame.question ? createElement("strong", "hasim-question", frame.question) : frame.text);
+      if (frame.question) headline.replaceChildren(createElement("strong", "hasim-question", frame.question));
+      else headline.replaceChildren(...protectNames(frame.text));
       if (frame.link && !frame.question) headline.append(" ", Object.assign(whyLink, { textContent: frame.link }));
       if (frame.translation) headline.append(createElement("p", "", frame.translation));
       logLine.textContent = "";
@@ -57,7 +64,7 @@ export function createCaption(signal: AbortSignal) {
     /** Show the caption and the log line of an event. */
     showEvent(event: EventData) {
       text.setAttribute("aria-live", "polite");
-      headline.textContent = event.text;
+      headline.replaceChildren(...protectNames(event.text));
       Object.assign(logLine, { textContent: shortenLogLine(event.log), title: event.log });
     },
   };

@@ -20,7 +20,17 @@ import type {
   SettingData,
 } from "../../generated/messages";
 import { createIcon } from "./icons";
-import { findPartition, findSharedNotes, isSplit, type Layout, listRuns, listTopLevelNodes, usesGrid } from "./layout";
+import {
+  findPartition,
+  findSharedNotes,
+  isBesideClient,
+  isSplit,
+  type Layout,
+  listRuns,
+  listTopLevelNodes,
+  shortenNames,
+  usesGrid,
+} from "./layout";
 import { fillSlots, type Slots } from "./steps";
 
 export interface RenderContext {
@@ -45,6 +55,13 @@ const MAX_VOTE_MARKS = 9;
 const NETWORK_SELECTION = "network";
 
 const addTooltip = (element: HTMLElement, title: string) => Object.assign(element, { title });
+
+/** Create a name that, if a card is too narrow for it, wraps between its parts. */
+function createName(tag: "span" | "b", className: string, name: string) {
+  const element = createElement(tag, className);
+  for (const part of name.split(/(?<=[_.])/)) element.append(part, document.createElement("wbr"));
+  return element;
+}
 
 function makeSelectable(element: HTMLElement, selection: string, ...labels: (string | false | undefined)[]) {
   element.dataset.hasimSelection = selection;
@@ -93,7 +110,7 @@ function createResource(
   const element = createBox(
     ["hasim-resource", state, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
     createIcon(kind),
-    createText("hasim-resource-id", id),
+    createName("span", "hasim-resource-id", id),
     createText("hasim-tag", clone && `${context.labels.clone} ${role && clone}`),
     createText("hasim-resource-role", role),
     createText("hasim-previous-node", origin && `← ${origin}`),
@@ -196,13 +213,13 @@ function createNodeMessages({ name }: NodeData, { frame }: RenderContext) {
   return messages.some(Boolean) && createBox("hasim-node-messages", ...messages);
 }
 
-function createNode(node: NodeData, context: RenderContext, hasLetter = false): HTMLElement {
+function createNode(node: NodeData, context: RenderContext, hasLetter = false, title = node.name): HTMLElement {
   const { frame, labels } = context;
   const score = context.scores?.nodes[node.name];
   const header = createBox(
     "hasim-node-header",
     (hasLetter && createPartitionLabel(findPartition(frame, node.name))) || createIcon("server"),
-    createElement("b", "hasim-node-name", node.name),
+    addTooltip(createName("b", "hasim-node-name", title), title === node.name ? "" : node.name),
     node.dc && createElement("abbr", `hasim-dc ${frame.settings.length ? "" : "receded"}`, "DC"),
     createText("hasim-node-state", node.short_label),
   );
@@ -287,7 +304,7 @@ function createPartitionList(frame: SceneData) {
   return createBox("hasim-partition-list", ...boxes);
 }
 
-function createNodes(context: RenderContext, { columns }: Layout) {
+function createNodes(context: RenderContext, { columns, rows, nameLength }: Layout) {
   const { frame } = context;
   const nodes = listTopLevelNodes(frame);
   const hasOneRow = nodes.length <= columns;
@@ -295,13 +312,17 @@ function createNodes(context: RenderContext, { columns }: Layout) {
   const hasLetters = isSplit(frame) && (!hasOneRow || Boolean(isScattered));
   const container = createBox(`hasim-nodes ${usesGrid(frame) ? "grid" : ""} ${nodes.length > 5 ? "dense" : ""}`);
   container.append(...(hasOneRow ? createFrames(frame) : [createPartitionList(frame)]));
+  const titles = shortenNames(
+    nodes.map(({ name }) => name),
+    nameLength,
+  );
   nodes.forEach((node, index) => {
     if (index && !usesGrid(frame)) container.append(createPairLinks(context, nodes[0].name, node.name));
-    const card = container.appendChild(createNode(node, context, hasLetters));
+    const card = container.appendChild(createNode(node, context, hasLetters, titles[index]));
     card.style.gridArea = `${Math.floor(index / columns) + 1} / ${(index % columns) + 1}`;
   });
   container.style.setProperty("--hasim-columns", String(columns));
-  container.style.setProperty("--hasim-rows", String(Math.ceil(nodes.length / columns) || 1));
+  container.style.setProperty("--hasim-rows", String(rows));
   return container;
 }
 
@@ -332,7 +353,7 @@ function createInactive({ frame, labels, scores }: RenderContext) {
   return items.length && createBox("hasim-inactive", createText("", labels.inactive), ...items);
 }
 
-/** Create the diagram of one frame. Its rows have fixed heights, so that their content never moves the cards. */
+/** Create the diagram of one frame. The cards have a fixed height, so that their content never moves them. */
 export function createDiagram(context: RenderContext, layout: Layout): HTMLElement {
   const { frame, labels } = context;
   const client =
@@ -350,15 +371,19 @@ export function createDiagram(context: RenderContext, layout: Layout): HTMLEleme
     makeSelectable(createElement("span", "hasim-broken-link", text), selection, text),
   );
   const inactive = createInactive(context); // it takes the place of a missing client, which leaves room for the devices
-  const devices = createBox("hasim-devices", ...brokenLinks, ...frame.devices.map(createDevice));
+  const aside = createBox("hasim-aside", ...frame.devices.filter(isBesideClient).map(createDevice), splitButton);
+  const lowerDevices = frame.devices.filter((device) => !isBesideClient(device)).map(createDevice);
+  const devices = createBox("hasim-devices", ...brokenLinks, ...lowerDevices);
   const diagram = createBox(
     "hasim-diagram",
-    createBox("hasim-diagram-header", settings, client || inactive, splitButton),
+    createBox("hasim-diagram-header", settings, client || inactive, aside),
     createNodes(context, layout),
     createBox("hasim-diagram-footer", client && inactive, devices),
   );
   diagram.dataset.density = layout.density;
   diagram.style.fontSize = `${layout.size}px`;
   diagram.style.setProperty("--hasim-vote-lines", String(layout.voteLines));
+  diagram.style.setProperty("--hasim-card-height", `${layout.cardHeight}em`);
+  diagram.style.setProperty("--hasim-margin-height", `${layout.marginHeight}em`);
   return diagram;
 }

@@ -7,7 +7,16 @@ import type { ViewContext } from "../view";
 import { createCaption } from "./caption";
 import type { RenderContext } from "./diagram";
 import { createRenderer, type ResourceBoxes } from "./renderer";
-import { applyPresent, collectSlots, hasArrivals, listEvents, locateFrame, resolveSeek, type Slots } from "./steps";
+import {
+  applyPresent,
+  collectSlots,
+  hasArrivals,
+  listEvents,
+  locateFrame,
+  recallFencing,
+  resolveSeek,
+  type Slots,
+} from "./steps";
 import { attachTermTooltips } from "./terms";
 
 const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
@@ -74,7 +83,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     const hasScores = !isIncomplete && frame === data.frames.at(-1);
     const [moved, reserved] = isResult ? [data.moved, null] : [{}, slots];
     return {
-      frame,
+      frame: isResult ? recallFencing(frame, events, data.rebooted) : frame,
       labels: data.labels,
       moved,
       rebooted: isResult ? data.rebooted : [],
@@ -270,11 +279,21 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     isSkipped = true;
     showResult();
   }
+
+  // Drawing resizes the viewport, which an observer must not do in its own callback.
+  let resizeFrame = 0;
   const resizeObserver = new ResizeObserver(() => {
-    renderer.measureRoom();
-    redraw();
+    cancelAnimationFrame(resizeFrame);
+    resizeFrame = requestAnimationFrame(() => {
+      renderer.measureRoom();
+      redraw();
+      fitOutput();
+    });
   });
-  resizeObserver.observe(viewport);
+  for (const element of [root, viewport]) resizeObserver.observe(element);
+  const fitOutput = () => isPlaying() || currentEvent || renderer.fitOutput();
+  const outputObserver = new MutationObserver(fitOutput);
+  outputObserver.observe(root.closest(".hasim-controls") ?? root, { childList: true, subtree: true });
   window.addEventListener("keydown", skip, { capture: true, signal });
   root.addEventListener(SEEK_EVENT, (event) => seek((event as CustomEvent<Seek>).detail));
   root.addEventListener("click", skip, { capture: true });
@@ -295,10 +314,12 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   }
   model.on("change:present", showPresent);
   model.on("change:scores", redraw);
+  model.on("change:opened_count", renderer.resetSizes);
   signal.addEventListener("abort", () => {
     stop();
     hiddenResultStyle.remove();
-    resizeObserver.disconnect();
+    cancelAnimationFrame(resizeFrame);
+    for (const observer of [resizeObserver, outputObserver]) observer.disconnect();
   });
   update(true);
   return (received: AnimationData) => {

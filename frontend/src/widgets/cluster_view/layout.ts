@@ -1,6 +1,6 @@
 // Chooses the diagram's grid and scale from the viewport and the configuration. This module does not access the DOM.
 
-import type { InventoryData, NodeData, SceneData } from "../../generated/messages";
+import type { DeviceData, InventoryData, NodeData, SceneData } from "../../generated/messages";
 
 export interface Layout {
   /** Resources are drawn as rows with icons, as pills side by side, or as squares. */
@@ -10,9 +10,22 @@ export interface Layout {
   columns: number;
   /** The lines of text that are reserved for the votes of a partition. */
   voteLines: number;
+  /** The height of a card, and of everything above and below the cards, in em. */
+  cardHeight: number;
+  marginHeight: number;
+  rows: number;
+  /** The number of characters that the name of a node can have on one line. */
+  nameLength: number;
 }
 
-/** The viewport and the range of font sizes, in pixels. */
+/** What a diagram needs room for. It follows the configuration, and not the state of the cluster. */
+export interface Content extends InventoryData {
+  nodeCount: number;
+  hasClient: boolean;
+  hasDeviceRow: boolean;
+}
+
+/** The largest viewport and the range of font sizes, in pixels. */
 export type Room = { width: number; height: number; minSize: number; maxSize: number };
 
 const MIN_FONT_SIZE_PX = 11;
@@ -26,16 +39,26 @@ const CARD_ASPECT_RATIO = 2;
 /** Every card has room for this many resources, even if an even spread would give it fewer. */
 const MIN_RESERVED_RESOURCES = 6;
 const MIN_FACT_LINES = 3;
+/** Text is larger than the smallest size only if the plots gain this much more. */
+const LARGER_TEXT_SLACK_EM = 1;
+/** A card has room for two restrictions of this length after the resource's name, such as a threshold and a ban. */
+const RESTRICTION_CHARACTERS = 30;
+const MAX_NOTE_LINES = 5;
 
 // These lengths follow diagram.css.
 const MIN_WIDTH_EM = 35;
-const MARGIN_ROWS_EM = 7.3; // the client, the devices, and their wires
+const CLIENT_ROW_EM = 3.8; // with its wires
+const DEVICE_ROW_EM = 3.5; // with its wires
+const STOPPED_ROW_EM = 1.5;
 const CARD_GAP_EM = 1.2;
+const ROW_GAP_EM = 0.3;
 const LINE_EM = 1.2;
+const SMALL_TEXT_EM = 0.85;
 const HEADER_EM = 2;
 const RESOURCE_ROW_EM = 1.7;
 const PILL_ROW_EM = 1.5;
 const CHARACTER_EM = 0.6;
+const NAME_CHARACTER_EM = 0.65; // in bold
 const NARROW_CARD_EM = 12;
 const VOTES_WIDTH_EM = 30;
 const MIN_FULL_CARD_EM = 9;
@@ -45,6 +68,30 @@ export const listTopLevelNodes = (frame: SceneData) => frame.nodes.filter((node)
 
 /** Return whether the nodes form a grid, instead of a pair with links in between. */
 export const usesGrid = (frame: SceneData) => listTopLevelNodes(frame).length > 2;
+
+/** Return whether a device is drawn beside the client, instead of in the row below the nodes. */
+export const isBesideClient = ({ icon }: DeviceData) => icon === "gateway";
+
+/** Return what a frame needs room for. A cluster that is down has no inventory, and keeps its `previous` content. */
+export function describeContent(frame: SceneData, previous?: Content): Content {
+  const nodeCount = listTopLevelNodes(frame).length;
+  if (!frame.inventory && previous?.nodeCount === nodeCount) return previous;
+  const inventory = frame.inventory ?? { resources: [], group_count: 0 };
+  return { ...inventory, nodeCount, hasClient: !!frame.client, hasDeviceRow: !frame.devices.every(isBesideClient) };
+}
+
+/** Return labels of at most `length` characters for names that are longer, if leaving out what all names share achieves that. */
+export function shortenNames(names: string[], length: number): string[] {
+  const fit = (labels: string[]) => labels.every((label) => label.length <= length);
+  if (names.length < 2 || fit(names)) return names;
+  const hosts = names.map((name) => name.split(".")[0]);
+  const labels = new Set(hosts).size === names.length ? hosts : names;
+  if (fit(labels)) return labels;
+  let shared = 0;
+  while (labels.every((label) => shared < label.length - 1 && label[shared] === labels[0][shared])) shared++;
+  const start = Math.max(...labels.map((label) => label.length)) - (length - 1);
+  return start <= shared ? labels.map((label) => `…${label.slice(start)}`) : labels;
+}
 
 /** Return the index of a node's partition, or -1. `partitions` is null if the network is unknown. */
 export const findPartition = (frame: SceneData, name: string) =>
@@ -87,8 +134,8 @@ export function getFontSizes(isLargeMode: boolean, windowHeight: number) {
 }
 
 /** Return the height in em that the resources need on a card of the given width, after another node has failed. */
-function estimateResourceHeight(inventory: InventoryData, nodeCount: number, density: string, cardWidth: number) {
-  const { resources, group_count: groupCount } = inventory;
+function estimateResourceHeight(content: Content, density: Layout["density"], cardWidth: number) {
+  const { resources, group_count: groupCount, nodeCount } = content;
   const share = Math.max(MIN_RESERVED_RESOURCES, Math.ceil(resources.length / Math.max(1, nodeCount - 1)));
   const widths = resources.slice(0, share).map((id) => id.length * CHARACTER_EM + 1);
   const labelHeight = Math.min(groupCount, share / 2) * LINE_EM;
@@ -100,28 +147,54 @@ function estimateResourceHeight(inventory: InventoryData, nodeCount: number, den
   return Math.ceil(totalWidth / cardWidth) * PILL_ROW_EM + labelHeight;
 }
 
+/** Return the height in em of a card with its resources side by side, a fail count, and two restrictions. */
+function estimateCrowdedHeight(content: Content, cardWidth: number, textScale: number) {
+  const nameLength = Math.max(0, ...content.resources.map((id) => id.length));
+  const restrictionLines = Math.ceil(((nameLength + RESTRICTION_CHARACTERS) * CHARACTER_EM * textScale) / cardWidth);
+  const resourceHeight = estimateResourceHeight({ ...content, group_count: 0 }, "compact", cardWidth);
+  return HEADER_EM + resourceHeight + Math.min(MAX_NOTE_LINES, 1 + 2 * restrictionLines) * LINE_EM * textScale;
+}
+
+/** Return the height in em below the votes. The stopped resources need a row only if the votes fill their own. */
+function getFooterHeight({ hasDeviceRow, hasClient, nodeCount }: Content) {
+  if (hasDeviceRow) return DEVICE_ROW_EM;
+  return hasClient && nodeCount > 2 ? STOPPED_ROW_EM : 0;
+}
+
+/** Return the height of a diagram in pixels. */
+export const computeHeight = ({ marginHeight, rows, cardHeight, size }: Layout) =>
+  Math.ceil((marginHeight + rows * cardHeight) * size);
+
 /** Return the most detailed and largest layout in which the cards have room for their resources and for a few facts. */
-export function chooseLayout(inventory: InventoryData, nodeCount: number, room: Room): Layout {
+export function chooseLayout(content: Content, room: Room): Layout {
   const { width, height, minSize, maxSize } = room;
-  const columns = countColumns(nodeCount, width, height);
-  const rows = Math.ceil(nodeCount / columns) || 1;
+  const columns = countColumns(content.nodeCount, width, height);
+  const rows = Math.ceil(content.nodeCount / columns) || 1;
   const largest = Math.max(minSize, Math.min(maxSize, Math.floor(width / MIN_WIDTH_EM)));
 
-  function tryLayout(density: Layout["density"], size: number, factLines: number): Layout | null {
-    const cardWidth = width / size / columns - CARD_GAP_EM;
+  /** Return a layout, and the em that are left of the room once the cards have their resources and `factLines`. */
+  function plan(density: Layout["density"], size: number, factLines: number): [layout: Layout, slack: number] {
+    const cardWidth = Math.max(1, width / size / columns - CARD_GAP_EM);
+    const textScale = Math.max(SMALL_TEXT_EM, Math.min(1, minSize / size)); // of notes, facts and votes
     const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
-    const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
-    const cardHeight = (height / size - MARGIN_ROWS_EM - voteLines * LINE_EM) / rows;
-    const factHeight = factLines && (factLines + Number(isNarrow)) * LINE_EM;
-    const needed = HEADER_EM + factHeight + estimateResourceHeight(inventory, nodeCount, density, cardWidth);
-    return needed <= cardHeight ? { density, size, columns, voteLines } : null;
+    const voteLines = isNarrow && density !== "minimal" ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
+    const marginHeight = CLIENT_ROW_EM + voteLines * LINE_EM * textScale + rows * ROW_GAP_EM + getFooterHeight(content);
+    const available = (height / size - marginHeight) / rows;
+    const factHeight = factLines && (factLines + Number(isNarrow)) * LINE_EM * textScale;
+    const needed = HEADER_EM + factHeight + estimateResourceHeight(content, density, cardWidth);
+    const cardHeight = Math.min(available, Math.max(needed, estimateCrowdedHeight(content, cardWidth, textScale)));
+    const nameLength = Math.floor(cardWidth / NAME_CHARACTER_EM);
+    const layout = { density, size, columns, rows, voteLines, cardHeight, marginHeight, nameLength };
+    return [layout, (available - needed) * rows];
   }
 
+  // Full detail must leave the room of the devices to the plots, so a new device does not change the style either.
+  const minSlack = DEVICE_ROW_EM - getFooterHeight(content) - rows * ROW_GAP_EM;
   for (let size = largest; size >= minSize; size -= FONT_SIZE_STEP_PX) {
-    const layout = tryLayout("full", size, MIN_FACT_LINES);
-    if (layout) return layout;
+    const [layout, slack] = plan("full", size, MIN_FACT_LINES);
+    if (slack >= minSlack + (size > minSize ? LARGER_TEXT_SLACK_EM : 0)) return layout;
   }
   // At the smallest size, names matter more than the room for facts.
-  const minimal: Layout = { density: "minimal", size: MINIMAL_FONT_RATIO * minSize, columns, voteLines: 2 };
-  return tryLayout("compact", minSize, 0) ?? minimal;
+  const [compact, slack] = plan("compact", minSize, 0);
+  return slack >= 0 ? compact : plan("minimal", MINIMAL_FONT_RATIO * minSize, 0)[0];
 }

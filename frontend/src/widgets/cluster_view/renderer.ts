@@ -2,13 +2,14 @@
 
 import morphdom from "morphdom";
 import { createSvgElement } from "../../dom";
-import type { InventoryData, SceneData } from "../../generated/messages";
-import { computeTextHeight } from "../plot_size";
+import type { SceneData } from "../../generated/messages";
 import { createDiagram, type RenderContext } from "./diagram";
-import { chooseLayout, getFontSizes, listTopLevelNodes, type Room } from "./layout";
+import { type Content, chooseLayout, computeHeight, describeContent, type Layout, type Room } from "./layout";
+import { createRoomDivider, measureHiddenHeight } from "./room";
 import { formatPath, routeWires } from "./wires";
 
 const MOVE_DURATION_MS = 600;
+const CARD_EDGE_PX = 8; // the borders and the padding below the content
 
 /** The position of each resource instance, by its key. */
 export type ResourceBoxes = Map<string | undefined, { element: HTMLElement; x: number; y: number; node?: string }>;
@@ -41,15 +42,13 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
   diagram.append(layer); // prepending would restyle all siblings
 }
 
-/** Condense the cards whose content does not fit, and let them scroll if it still does not. Their size stays the same. */
-function markOverflow(diagram: HTMLElement) {
-  let cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")];
-  for (const className of ["crowded", "overflowing"]) {
-    cards = cards.filter((card) => card.scrollHeight > card.clientHeight + 1);
-    for (const card of cards) card.classList.add(className);
-  }
-  for (const part of diagram.querySelectorAll<HTMLElement>(".overflowing > :is(.hasim-node-body, .hasim-node-footer)"))
-    if (part.scrollHeight > part.clientHeight) part.tabIndex = 0; // allow scrolling with the keyboard
+/** Add a class to the cards whose content does not fit, and return them. */
+function markOverflow(diagram: HTMLElement, className: "crowded" | "overflowing") {
+  const cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")].filter(
+    (card) => measureHiddenHeight(card) > 1,
+  );
+  for (const card of cards) card.classList.add(className);
+  return cards;
 }
 
 /** Return a string that is the same for contexts with the same diagram. */
@@ -67,7 +66,10 @@ function getContentKey({
 /** Return the functions that draw frames in the `viewport` element. */
 export function createRenderer(viewport: HTMLElement) {
   let room: Room | null = null;
-  let inventory: InventoryData = { resources: [], group_count: 0 };
+  const divider = createRoomDivider(viewport);
+  let content: Content | undefined;
+  let layout: Layout;
+  let layoutKey = "";
   let shownKey = "";
   let moveEndTime = 0;
   const measureResources = (): ResourceBoxes =>
@@ -81,19 +83,42 @@ export function createRenderer(viewport: HTMLElement) {
       }),
     );
 
-  /** Measure the viewport. This forces a layout, so it is done only when its size has changed. */
+  /** Measure the room. This forces a layout, so it is done only when a size has changed. */
   function measureRoom(): Room {
-    const isLargeMode = viewport.closest(".hasim-large") !== null;
-    const fontSizes = getFontSizes(isLargeMode, computeTextHeight(innerWidth, innerHeight));
-    room = { width: viewport.clientWidth, height: viewport.clientHeight, ...fontSizes };
+    room = divider.measure();
     return room;
+  }
+
+  /** Choose the layout again if the configuration or the room has changed. */
+  function updateLayout(frame: SceneData) {
+    content = describeContent(frame, content);
+    const currentRoom = room ?? measureRoom();
+    const key = JSON.stringify([content, currentRoom]);
+    if (key !== layoutKey) layout = chooseLayout(content, currentRoom);
+    layoutKey = key;
+    divider.setHeight(computeHeight(layout));
+  }
+
+  /** Condense the cards whose content does not fit. If that is not enough, all cards grow for good, and at last they scroll. */
+  function fitCards(diagram: HTMLElement) {
+    const crowded = markOverflow(diagram, "crowded");
+    const overflowing = crowded.filter((card) => measureHiddenHeight(card) > 1);
+    if (!overflowing.length) return;
+    const needed = Math.max(...overflowing.map((card) => card.scrollHeight + CARD_EDGE_PX)) / layout.size;
+    layout = { ...layout, cardHeight: Math.max(layout.cardHeight, needed) };
+    diagram.style.setProperty("--hasim-card-height", `${layout.cardHeight}em`);
+    divider.setHeight(computeHeight(layout));
+    markOverflow(diagram, "overflowing");
+    for (const part of diagram.querySelectorAll<HTMLElement>(
+      ".overflowing > :is(.hasim-node-body, .hasim-node-footer)",
+    ))
+      if (measureHiddenHeight(part) > 0) part.tabIndex = 0; // allow scrolling with the keyboard
   }
 
   /** Draw a frame, and animate the resources from `previousBoxes`. The elements are reused if the content is unchanged. */
   function show(context: RenderContext, previousBoxes?: ResourceBoxes | null) {
-    inventory = context.frame.inventory ?? inventory; // a cluster that is down keeps its layout
-    const layout = chooseLayout(inventory, listTopLevelNodes(context.frame).length, room ?? measureRoom());
-    const key = JSON.stringify([room, layout, context.labels.client]) + getContentKey(context);
+    updateLayout(context.frame);
+    const key = JSON.stringify([layoutKey, layout, context.labels.client]) + getContentKey(context);
     const previous = viewport.querySelector<HTMLElement>(".hasim-diagram");
     if (previous && key === shownKey) return; // most clock ticks change nothing
     shownKey = key;
@@ -113,7 +138,7 @@ export function createRenderer(viewport: HTMLElement) {
     }
     find(focused)?.focus({ preventScroll: true });
     find(expanded)?.setAttribute("aria-expanded", "true");
-    markOverflow(diagram);
+    fitCards(diagram);
     const moves = previousBoxes ? findMoves(previousBoxes, context.isResult) : [];
     drawWires(diagram, context.frame);
     for (const [element, transform] of moves)
@@ -137,5 +162,12 @@ export function createRenderer(viewport: HTMLElement) {
     });
   }
 
-  return { measureResources, measureRoom, show, getMoveTimeLeft: () => moveEndTime - performance.now() };
+  /** Forget how much the cards and the texts have grown. */
+  function resetSizes() {
+    layoutKey = "";
+    divider.reset();
+  }
+
+  const getMoveTimeLeft = () => moveEndTime - performance.now();
+  return { measureResources, measureRoom, show, resetSizes, fitOutput: divider.fitOutput, getMoveTimeLeft };
 }

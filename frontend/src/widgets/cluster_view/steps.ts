@@ -2,6 +2,8 @@
 
 import type {
   AnimationData,
+  FactData,
+  FencingData,
   FrameData,
   InstanceData,
   NodeData,
@@ -53,6 +55,20 @@ export function applyPresent<Data extends Pick<AnimationData, "number" | "frames
   const last = data.frames.at(-1);
   if (!last || !present || present.number !== data.number || present.frame.time < last.time) return data;
   return { ...data, frames: [...data.frames.slice(0, -1), { ...last, ...present.frame }] };
+}
+
+/** Return the result of a step with who fenced the `rebooted` nodes, which its state no longer says once they have rejoined. */
+export function recallFencing(result: SceneData, events: SceneData[], rebooted: string[]): SceneData {
+  const [fencing, facts] = [[...result.fencing], { ...result.facts }];
+  const isFence = ({ icon }: FactData) => icon === "fence";
+  for (const node of rebooted) {
+    const isDone = ({ target, phase }: FencingData) => target === node && phase === "done";
+    const scene = events.findLast((event) => event.fencing.some(isDone));
+    if (!scene || facts[node]?.some(isFence)) continue;
+    fencing.push(...scene.fencing.filter(isDone));
+    facts[node] = [...(facts[node] ?? []), ...scene.facts[node].filter(isFence)];
+  }
+  return { ...result, fencing, facts };
 }
 
 /** Return whether a node has a resource that it did not have before. */

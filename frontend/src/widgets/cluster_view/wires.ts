@@ -1,7 +1,7 @@
 // Routes the lines between the client, the nodes and the devices. This module does not access the DOM.
 
 import type { SceneData } from "../../generated/messages";
-import { findPartition, isSplit, listTopLevelNodes, usesGrid } from "./layout";
+import { findPartition, isBesideClient, isSplit, listTopLevelNodes, usesGrid } from "./layout";
 
 /** In pixels, relative to the diagram. */
 export type Rect = { left: number; top: number; width: number; height: number };
@@ -88,16 +88,20 @@ function* routeClientWires(frame: SceneData, { cards, client, grid, columnGap, e
 function* routeDeviceWires(frame: SceneData, geometry: Geometry): Generator<Wire> {
   if (!hasOneRow(frame, geometry)) return; // the wires would run behind other cards
   const { cards, devices, grid } = geometry;
-  for (const { name, wires } of frame.devices) {
-    const device = devices.get(name);
+  for (const data of frame.devices) {
+    const device = devices.get(data.name);
     if (!device) continue;
-    for (const [node, state] of Object.entries(wires)) {
+    for (const [node, state] of Object.entries(data.wires)) {
       const card = cards.get(node);
       if (!card) continue;
-      // A wire starts at the frame of a partition, so that it does not cross the votes.
-      const from: Point = [getCenterX(card), getBottom(isSplit(frame) ? grid : card)];
-      const offset = (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5;
-      yield createCurve(state, from, [getCenterX(device) + offset, device.top]);
+      const x = getCenterX(device) + (Math.sign(getCenterX(card) - getCenterX(grid)) * device.width) / 5;
+      if (isBesideClient(data)) {
+        // The wire of the client ends in the middle of the card.
+        yield createCurve(state, [card.left + 0.8 * card.width, card.top], [x, getBottom(device)]);
+      } else {
+        // A wire starts at the frame of a partition, so that it does not cross the votes.
+        yield createCurve(state, [getCenterX(card), getBottom(isSplit(frame) ? grid : card)], [x, device.top]);
+      }
     }
   }
 }
