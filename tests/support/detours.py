@@ -197,7 +197,7 @@ class Walk:
 def _replay_cluster(lesson: str, tools: str, opening: int) -> ClusterProgress:
     """Return the progress on a cluster. Its copies share the checkpoints."""
     cells = parse_cells(get_builtin_path(lesson, tools).read_text("utf-8"))
-    mentions_dc = next(each.mentions_dc for each in LESSONS if each.name == lesson)
+    mentions_dc = any(each.mentions_dc for each in LESSONS if each.name == lesson)
     progress = ClusterProgress(cells, opening, Session._from_header(cells[opening].header), mentions_dc=mentions_dc)
     progress.compute_checkpoint()
     return progress
