@@ -55,10 +55,11 @@ def test_hint_about_the_latest_attempt_is_in_view(lab_page: LabPage) -> None:
         hints.nth(number).wait_for()
     pane = PaneDriver(page, within=".hasim-card")
     definition = " stonith:fence_apc params ip=192.168.0.250 username=apc password=secret op monitor interval=60s"
-    for rest, cause in [("", "syntax in primitive"), (definition, "rejects the username")]:
+    # The definition meets the first goal, whose two hints then disappear.
+    for rest, cause, count in [("", "syntax in primitive", 3), (definition, "rejects the username", 1)]:
         pane.run(f"crm configure primitive switch{rest}")
         hint = hints.filter(has_text=cause)
         hint.wait_for()
-        assert hints.count() == 3
+        assert hints.count() == count
         assert hint.evaluate("(hint) => hint.offsetTop - hint.parentElement.scrollTop") == 0
     lab_page.save_screenshot("specific-hint")

@@ -28,8 +28,7 @@ def test_goals_stay_in_view_beside_a_full_height_editor(lab_page: LabPage, lang:
         lab_page.save_screenshot("project-start")
         card = lab_page.run_cell("cluster").locator(".hasim-live .hasim-card")
         pane.run("apt-get install -y pacemaker crmsh fence-agents")
-        for _ in range(3):
-            card.locator(".hasim-step-hint").click()
+        card.locator(".hasim-step-hint").click()
         card.locator(".hasim-step-hint:disabled").wait_for()
         lab_page.save_screenshot("project-terminal")
         pane.run("vi /etc/corosync/corosync.conf")

@@ -90,9 +90,9 @@ def test_nodes_keep_their_places_in_the_acceptance_test(lab_page: LabPage) -> No
     page.set_viewport_size(LAPTOP)
     lab_page.open_lesson("10-final-project.ipynb", "en")
     lab_page.run_cell("start")
-    for step in ("cluster", "fencing", "website"):
+    for step, hint_count in (("cluster", 1), ("fencing", 3), ("website", 3)):
         card = lab_page.run_cell(step).locator(".hasim-live .hasim-card")
-        for _ in range(3):
+        for _ in range(hint_count):
             card.locator(".hasim-step-hint").click()
         card.locator(".hasim-step-show").click()
         card.and_(page.locator("[data-hasim-card=done]")).wait_for()
