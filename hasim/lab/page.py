@@ -123,10 +123,18 @@ def update_lesson(path: str, saved: Notebook) -> None:
 
 
 def keep_replaced_notebook(relative_path: str, notebook: Notebook) -> None:
-    """Back up a notebook that Continue from file is about to replace, and reply with the name of the copy."""
+    """Back up a notebook that the page is about to replace, and reply with the name of the copy."""
     path = get_notebook_folder() / relative_path
     backup = back_up_notebook(path.parent, Path(path.name), json.dumps(notebook).encode())
     send_to_page(REPLY_TARGET, {"backup": backup.as_posix()})
+
+
+def remove_work(file_name: str, notebook: Notebook) -> None:
+    """Back up the notebook as `keep_replaced_notebook` does, and then forget its work and take its Boards away."""
+    keep_replaced_notebook(file_name, notebook)
+    for view in tuple(kernel.VIEWS):
+        DOCK.remove(view)
+    RECORD.remove_work()
 
 
 def choose_board(key: str) -> None:
@@ -208,6 +216,7 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
         follow_text,
         keep_replaced_notebook,
         mark_saved,
+        remove_work,
         reopen_board,
         report_history,
         report_state,

@@ -172,6 +172,15 @@ class RecordKeeper:
         self._announce_backup()
         self._send()
 
+    def remove_work(self) -> None:
+        """Forget the record, of which the caller has a backup, and delete the files that would bring it back."""
+        if folder := _open_folder():
+            with suppress(OSError):  # A file that stays is only offered as a backup.
+                folder.get_journal_path(self._writer).unlink(missing_ok=True)
+                folder.replace_loose_work(NotebookRecord())
+        self._adopt(NotebookRecord())
+        self._saved, self._pages = {}, []
+
     def _adopt(self, record: NotebookRecord) -> bool:
         """Continue from a record, and return whether the kernel's Boards and cards now show other work."""
         is_replaced = self._is_in_use and record != self._record
@@ -250,7 +259,7 @@ class RecordKeeper:
 
     def keep_attempt(self, key: str, text: str) -> None:
         """Freeze a session file as the attempt that counts, unless the exercise already has one."""
-        self._keep(key, NotebookRecord(attempts={key: text}))
+        self._keep(key, NotebookRecord(attempts={key: text}, ids={key: create_id()}))
 
     def list_attempts(self, prefix: str) -> list[str]:
         """List the keys of the frozen attempts that start with a prefix."""
@@ -261,6 +270,7 @@ class RecordKeeper:
         """Remove a frozen attempt, after a better one has been stored under another key."""
         if self._record.attempts.pop(key, None) is None:
             return
+        self._record.ids.pop(key, None)
         self._publish(key)
         if not self.is_connected and (folder := _open_folder()):
             stored = folder.read_shared()
@@ -292,6 +302,10 @@ class RecordKeeper:
             record.large_sessions[key] = compute_digest(text)
         else:
             record.sessions[key] = text
+        if "\n" in text.strip():  # The inputs follow the header.
+            record.ids.setdefault(key, create_id())
+        else:
+            record.ids.pop(key, None)
         if before != (record.sessions.get(key), record.large_sessions.get(key)):
             self._publish(key)
 

@@ -30,7 +30,7 @@ UNREAD_SUFFIX: Final = ".backup.unread"
 
 
 def create_id() -> str:
-    """Return a random ID for a kernel's changes or for a file."""
+    """Return a random ID for a kernel's changes, a piece of work, or a file."""
     return uuid4().hex[:12]
 
 
@@ -107,7 +107,7 @@ class RecordFolder:
         for path in (*self._list_files(RECORD_SUFFIX, self._name), self.shared_path):
             with suppress(ValueError):
                 stored.add_missing(NotebookRecord.from_json(load_json(self.read(path))))
-        return NotebookRecord(attempts=stored.attempts, answers=stored.answers)
+        return NotebookRecord(attempts=stored.attempts, answers=stored.answers, ids=stored.ids)
 
     def _read_sessions(self) -> list[tuple[Path, str, str]]:
         """Return the path, key, and text of each Board's file that a record could hold."""

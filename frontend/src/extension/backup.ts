@@ -10,7 +10,7 @@ import { Signal } from "@lumino/signaling";
 import { Widget } from "@lumino/widgets";
 import { createBox, createButton, createElement, createNotice } from "../dom";
 import { FileError, isArchive, readSavedFile, type SavedNotebook } from "./backup_archive";
-import { compareCopies, hasWork, isCopyOf, parseNotebook } from "./backup_content";
+import { compareCopies, hasWork, isCopyOf, parseNotebook, removeOutputs } from "./backup_content";
 import { checkCopies, isCopyForFile } from "./backup_copies";
 import { downloadWork } from "./backup_download";
 import { MESSAGES } from "./backup_messages";
@@ -235,12 +235,11 @@ class Backup {
     await writeCopy(createKey(path, UUID.uuid4(), file.last_modified), JSON.stringify(content));
   }
 
-  /** Have the kernel write the backup, because the server refuses hidden files. Outputs are large and hold no work. */
+  /** Have the kernel write the backup, because the server refuses hidden files. */
   private async backUp(path: string, content: INotebookContent): Promise<boolean> {
-    const cells = content.cells.map((cell) => (cell.cell_type === "code" ? { ...cell, outputs: [] } : cell));
     const relativePath = PathExt.relative(this.target.folder, path);
     await this.panel.sessionContext.ready;
-    return !!(await this.connection.request("keep_replaced_notebook", relativePath, { ...content, cells }));
+    return !!(await this.connection.request("keep_replaced_notebook", relativePath, removeOutputs(content)));
   }
 
   /** Return whether the page may write to its server. A stale page already says why it may not. */

@@ -1,10 +1,11 @@
 // Checks the content of a notebook that comes from a file or from the browser's storage.
 
-import type { ICell, INotebookContent } from "@jupyterlab/nbformat";
+import type { ICell, INotebookContent, IOutput } from "@jupyterlab/nbformat";
 
 /** Jupyter takes an output of any other type for harmless and signs its notebook, but some versions render it. */
 export const OUTPUT_TYPES: unknown[] = ["display_data", "execute_result", "stream", "error"];
 export const WIDGET_STATE_KEY = "widgets";
+const RECORD_MIME_TYPE = "application/vnd.hasim.record+json";
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -49,6 +50,25 @@ export function parseNotebook(text: string): INotebookContent | null {
 /** Whether a notebook has an input to a cluster or an answer. Until then, its record may have only the open Boards. */
 export function hasWork({ metadata: { hasim_record: record } }: Pick<INotebookContent, "metadata">): boolean {
   return isObject(record) && ("changes" in record || !("screen" in record));
+}
+
+/** Return a notebook without its outputs, which are large. Those in which another front end has saved work stay. */
+export function removeOutputs(notebook: INotebookContent): INotebookContent {
+  const hasRecord = ({ data }: IOutput) => isObject(data) && RECORD_MIME_TYPE in data;
+  const clear = (cell: ICell) =>
+    cell.cell_type === "code" ? { ...cell, outputs: (cell.outputs as IOutput[]).filter(hasRecord) } : cell;
+  return { ...notebook, cells: notebook.cells.map(clear) };
+}
+
+/** Return a notebook without any trace of its use, and without the cells that have these IDs. */
+export function removeWork(notebook: INotebookContent, cellIds: unknown[]): INotebookContent {
+  const { hasim_record, [WIDGET_STATE_KEY]: widgets, ...metadata } = notebook.metadata;
+  const kept = notebook.cells.filter(({ id }) => !cellIds.includes(id));
+  const cells = kept.map((cell) => {
+    const { hasim_skipped, hasim_interrupted, hasim_update, execution, ...rest } = cell.metadata;
+    return { ...cell, metadata: rest, ...(cell.cell_type === "code" && { outputs: [], execution_count: null }) };
+  });
+  return { ...notebook, metadata, cells };
 }
 
 /** Return the edition and the name of a lesson, such as "en/01-failover", or undefined for any other notebook. */

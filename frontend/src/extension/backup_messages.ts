@@ -30,6 +30,17 @@ const en = {
   deleteBody:
     "The copies of all lessons will be deleted, and this page will make no more until you reload it. Downloaded files and files on the server are not affected.",
   delete: "Delete",
+  workRemains:
+    "Your work is still in this notebook, and counts if you submit it. To give others a blank copy, remove it.",
+  remove: "Remove my work",
+  removeMenu: "Remove My Work…",
+  removeTitle: "Remove your work from this notebook?",
+  removeBody:
+    "Your attempts, answers, progress, and all outputs will be removed, and the kernel will restart. Edits to cells stay. A backup is kept outside the notebook.",
+  removeCells: (count: number) => `Also delete the code cells that you added (${count})`,
+  removed: (file: string) =>
+    `Your work was removed. To get it back, remove “.bak” from the name of ${file}, and open it.`,
+  notRemoved: "Your work was not removed, because no backup could be made.",
   cancel: "Cancel",
   close: "Close",
   errorTitle: "The operation could not be completed",
@@ -83,6 +94,16 @@ const ja: typeof en = {
   deleteBody:
     "すべてのレッスンのコピーを削除します。このページでは、再読み込みするまで新しいコピーを作成しません。ダウンロードしたファイルとサーバ上のファイルには影響しません。",
   delete: "削除",
+  workRemains:
+    "作業内容はこのノートブックに残っており、提出すれば採点されます。未使用の状態で配布するには、削除してください。",
+  remove: "作業内容を削除",
+  removeMenu: "ノートブックから作業内容を削除…",
+  removeTitle: "このノートブックから作業内容を削除しますか？",
+  removeBody:
+    "解答、進捗、すべての出力を削除し、カーネルを再起動します。セルの編集内容は残ります。バックアップはノートブックの外に保存されます。",
+  removeCells: (count) => `自分で追加したコードセル（${count} 個）も削除する`,
+  removed: (file) => `作業内容を削除しました。元に戻すには、${file} の名前から「.bak」を除いて開いてください。`,
+  notRemoved: "バックアップを作成できなかったため、作業内容は削除していません。",
   cancel: "キャンセル",
   close: "閉じる",
   errorTitle: "操作を完了できませんでした",

@@ -35,6 +35,7 @@ type Command =
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
   keep_replaced_notebook: { backup: string };
+  remove_work: { backup: string };
   report_state: KernelReport;
   update_lesson: LessonUpdate;
   report_history: { has_own_code: boolean };

@@ -24,6 +24,7 @@ import { listPlaceholders, registerPlaceholder } from "./placeholder";
 import { removePreviews } from "./previews";
 import { isLite } from "./real_file";
 import { attachRecord } from "./record";
+import { attachWorkRemoval } from "./remove_work";
 import { Resumer } from "./resume";
 import { distrustSavedOutputs, removeInvalidOutputs, removeScriptedWidgets } from "./saved_scripts";
 import { shareLinkPlugin } from "./share_link";
@@ -90,6 +91,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
+  attachWorkRemoval(app, panel, connection);
   const updater = new LessonUpdater(panel, connection, flow);
   const ready = attachBackup(app, panel, connection, updater, () => resumer.restore());
   connection.open();

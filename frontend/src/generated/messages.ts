@@ -375,6 +375,7 @@ export interface RecordData {
   checksum?: string;
   changed_at?: number;
   screen?: Screen;
+  ids?: Record<string, string>;
 }
 
 export interface RecordMessage {

@@ -37,6 +37,7 @@ class RecordData(TypedDict):
     checksum: NotRequired[str]
     changed_at: NotRequired[int]
     screen: NotRequired[Screen]
+    ids: NotRequired[dict[str, str]]
 
 
 @dataclass(slots=True)
@@ -59,6 +60,9 @@ class NotebookRecord:
         The time of the last change in Unix seconds, or 0 if it is unknown. A file's time changes when it is copied.
     screen : Screen
         The open Boards. It is replaced as a whole, and a change to it is not counted in `changes`.
+    ids : dict of str to str
+        The random ID that each attempt gets, and each session with its first input, by which a copy is recognized.
+        One for the whole record would join all learners whose handout has a single input. Older records have none.
     """
 
     sessions: dict[str, str] = field(default_factory=dict)
@@ -68,6 +72,7 @@ class NotebookRecord:
     changes: dict[str, int] = field(default_factory=dict, compare=False)
     changed_at: int = field(default=0, compare=False)
     screen: Screen = field(default_factory=parse_screen, compare=False)
+    ids: dict[str, str] = field(default_factory=dict, compare=False)
 
     @property
     def is_empty(self) -> bool:
@@ -88,7 +93,7 @@ class NotebookRecord:
             return {key: text for key, text in read_section(name).items() if isinstance(text, str)}
 
         entries = read_files("sessions"), read_files("attempts"), read_section("answers"), read_files("large_sessions")
-        return cls(*entries, screen=parse_screen(data.get("screen")))
+        return cls(*entries, screen=parse_screen(data.get("screen")), ids=read_files("ids"))
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:
@@ -128,6 +133,8 @@ class NotebookRecord:
             data["changed_at"] = self.changed_at
         if self.screen["boards"]:
             data["screen"] = self.screen
+        if ids := {key: value for key, value in self.ids.items() if key in self.sessions or key in self.attempts}:
+            data["ids"] = ids
         return data
 
     def compute_checksum(self) -> str:
@@ -141,6 +148,7 @@ class NotebookRecord:
             (self.sessions, other.sessions),
             (self.attempts, other.attempts),
             (self.answers, other.answers),
+            (self.ids, other.ids),
         ):
             for key, value in added.items():
                 own.setdefault(key, value)
@@ -151,7 +159,7 @@ class NotebookRecord:
         def keep(section: dict[str, Any]) -> dict[str, Any]:
             return {key: value for key, value in section.items() if key.startswith(prefixes)}
 
-        return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers))
+        return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers), ids=keep(self.ids))
 
 
 def find_record_data(notebook: object) -> object:
