@@ -20,6 +20,7 @@ from hasim.cli.console import (
     show_progress,
     use_utf8_output,
 )
+from hasim.cli.grade_upload import Upload, check_assignment
 from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, check_options
 from hasim.course.grading.assignment import CPU_SECONDS, NO_LESSONS, GradingOptions, parse_lessons
@@ -29,13 +30,10 @@ from hasim.course.grading.feedback_pages import format_page_mark, name_pages, re
 from hasim.course.grading.gradebook import (
     BOM,
     LearnerGrades,
-    compute_total,
     format_gradebook,
-    is_in_total,
-    list_counted_grades,
+    list_dropped_learners,
     list_notices,
     list_warnings,
-    sum_points,
     summarize_learning_gain,
 )
 from hasim.course.grading.report import ClassReport
@@ -43,7 +41,7 @@ from hasim.course.grading.roster import Roster, read_roster
 from hasim.course.grading.runner import grade_class
 from hasim.course.grading.submissions import ClassSubmissions, find_submissions
 from hasim.course.grading.submitted_files import get_file_kind
-from hasim.course.grading.upload import format_upload, is_export, is_uploadable
+from hasim.course.grading.tables import parse_table, read_table
 from hasim.course.grading.workers import TIMEOUT_FACTOR
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.host_files import read_allowed_mode, read_bytes, write_text
@@ -52,6 +50,7 @@ from hasim.i18n import translate
 EXAMPLES = (
     "hasim grade submissions.zip --roster roster.csv --lessons 1-4,7 -o grades.csv",
     "hasim grade submissions.zip late --roster roster.xlsx --lessons 1-4,7",
+    'hasim grade submissions.zip --roster canvas.csv --lessons 1 --assignment "Homework 1" -o grades.csv',
     "hasim grade submissions --exam 7",
     "hasim grade submissions --exercises week3.md",
 )
@@ -64,6 +63,7 @@ def add_arguments(parser: CommandParser) -> None:
         "--roster", metavar="FILE", help="the learners: a list, a CSV or .xlsx file, or an export of Moodle or Canvas"
     )
     parser.add_argument("--encoding", metavar="NAME", default="", help="the roster's encoding, such as cp932")
+    parser.add_argument("--assignment", metavar="NAME", help="the assignment in a Canvas export that gets the grades")
     parser.add_argument(
         "--lessons",
         metavar="NUMBERS",
@@ -79,6 +79,7 @@ def add_arguments(parser: CommandParser) -> None:
     )
     add_exercises_option(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
+    parser.add_argument("--replace", action="store_true", help="write the output even if it loses grades that it has")
     parser.add_argument(
         "--report", metavar="FILE", help="HTML class report (default: NAME.html if the output is NAME.csv)"
     )
@@ -87,6 +88,7 @@ def add_arguments(parser: CommandParser) -> None:
     )
     parser.add_language_option()
     statuses = "exit status: 0 all work graded, 2 a file has no owner or some work could not be graded"
+    statuses += ", 73 the output would lose grades or cannot be written"
     parser.epilog = f"{statuses}\n\n{parser.epilog}"
 
 
@@ -103,9 +105,10 @@ def run(args: Namespace) -> ExitStatus:
     options = GradingOptions(exam, args.lang, args.seconds, tuple(args.exercises), args.lessons)
     check_options(options)
     roster = _load_roster(args)
+    check_assignment(args, roster)
     report_path = args.report or _derive_path(args.output, ".html")
     feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
-    upload_path = _derive_path(args.output, "-upload.csv") if roster and is_export(roster) else ""
+    upload_path = _derive_path(args.output, "-upload.csv") if roster and roster.system else ""
     found = _collect_submissions(args, roster, [args.output, report_path, feedback_folder, upload_path])
     sources = list({str(path) for submission in found.submissions for path in submission.files})
     sources += _list_own_inputs(args)
@@ -116,15 +119,14 @@ def run(args: Namespace) -> ExitStatus:
     status = _report_problems(found, learners, args.lang)
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
-    if not _write_gradebook(format_gradebook(learners, report.max_points, args.lang), args.output, sources):
+    gradebook = format_gradebook(learners, report.max_points, args.lang)
+    if args.output and not args.replace:
+        _refuse_dropped_grades(gradebook, args.output, args.lang)
+    if not _write_gradebook(gradebook, args.output, sources):
         return ExitStatus.CANNOT_WRITE
-    if roster and upload_path:
-        if obstacle := _find_upload_obstacle(roster, found, options, report.max_points):
-            with report_write_errors(upload_path):
-                Path(upload_path).unlink(missing_ok=True)  # That of an earlier run disagrees with the gradebook.
-            print_error(translate(obstacle, args.lang, path=upload_path))
-        else:
-            _write_upload(roster, learners, options, report.max_points, upload_path, sources)
+    if roster:
+        upload = Upload(roster, options, upload_path, args.assignment)
+        upload.write(learners, report.max_points, sources, has_unowned=bool(found.unowned))
     if report_path:
         with report_write_errors(report_path):
             write_text(report_path, report.to_html(), sources=sources)
@@ -134,7 +136,9 @@ def run(args: Namespace) -> ExitStatus:
     if feedback_folder:
         with show_progress("Translating feedback") as progress:
             translated = translate_grades(found.submissions, learners, options, progress)
-        _write_feedback(translated, report.max_points, feedback_folder, sources)
+        # A folder that the instructor has named may have the pages of another gradebook.
+        is_shared = bool(args.feedback) and not args.replace
+        _write_feedback(translated, report.max_points, feedback_folder, sources, is_shared=is_shared)
         print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
     return status
 
@@ -171,6 +175,8 @@ def _collect_submissions(args: Namespace, roster: Roster | None, outputs: list[s
     if not found.submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
+    if not roster:
+        print(escape_control_characters(found.describe_learners(args.lang)), file=sys.stderr)
     return found
 
 
@@ -196,47 +202,39 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
     return ExitStatus.INCONCLUSIVE if warnings or found.unowned else ExitStatus.OK
 
 
-def _find_upload_obstacle(
-    roster: Roster, found: ClassSubmissions, options: GradingOptions, max_points: dict[str, int]
-) -> str:
-    """Return the key of the message that says why the totals are not fit for an upload, or ""."""
-    if not is_uploadable(roster):
-        return "upload.no-column"
-    if found.unowned:
-        return "upload.no-owner"
-    assigned = options.list_tasks() or options.list_own_tasks()
-    is_named = all(task in assigned for task in max_points if is_in_total(task))
-    return "" if is_named and sum_points(max_points) else "upload.no-assignment"
-
-
-def _write_upload(
-    roster: Roster,
-    learners: list[LearnerGrades],
-    options: GradingOptions,
-    max_points: dict[str, int],
-    path: str,
-    sources: list[str],
-) -> None:
-    totals = [compute_total(learner, list_counted_grades(learner, max_points)) for learner in learners]
-    text = format_upload(roster, totals, sum_points(max_points), options.format_title())
-    with report_write_errors(path):
-        write_text(path, text, sources=sources)
-    count = sum(total is not None for total in totals)
-    print(translate("upload.written", options.lang, path=path, count=count), file=sys.stderr)
+def _refuse_dropped_grades(gradebook: str, path: str, lang: str) -> None:
+    """Raise a CommandError if the file at `path` has a grade that the new gradebook lacks."""
+    earlier: list[list[str]] = []
+    if os.path.isfile(path):
+        with suppress(OSError, ValueError):  # It is no gradebook.
+            earlier, _ = read_table(path)
+    if names := list_dropped_learners(earlier, parse_table(gradebook)):
+        message = translate("grade.would-drop", lang, path=path, names="; ".join(names))
+        raise CommandError(message, ExitStatus.CANNOT_WRITE)
 
 
 def _write_feedback(
-    learners: list[tuple[LearnerGrades, str]], max_points: dict[str, int], folder: str, sources: list[str]
+    learners: list[tuple[LearnerGrades, str]],
+    max_points: dict[str, int],
+    folder: str,
+    sources: list[str],
+    *,
+    is_shared: bool,
 ) -> None:
+    """Write the pages. In a folder that `is_shared`, a page is replaced only by one with grades."""
     names = list(name_pages(learner.name for learner, _ in learners))
     with report_write_errors(folder):
         os.makedirs(folder, exist_ok=True)
-        _remove_old_pages(Path(folder), set(names))
+        if not is_shared:
+            _remove_old_pages(Path(folder), set(names))
     # Comparing every page with every source would take quadratic time.
     allowed_mode = read_allowed_mode(sources)
     real_sources = set(map(os.path.realpath, sources))
     for name, (learner, lang) in zip(names, learners, strict=True):
-        with report_write_errors(path := os.path.join(folder, name)):
+        path = os.path.join(folder, name)
+        if is_shared and not learner.grades and os.path.exists(path):
+            continue
+        with report_write_errors(path):
             page = f"{render_feedback(learner, max_points, lang)}\n{format_page_mark(name)}"
             write_text(path, page, sources=real_sources & {os.path.realpath(path)}, allowed_mode=allowed_mode)
 

@@ -13,9 +13,14 @@ from hasim.host_files import HIDDEN_FOLDER
 
 LESSONS_FOLDER = "hasim-lessons"
 """The lesson folder in a learner's home directory, and in the archive that "Download my work" makes."""
+CANVAS, MOODLE = "canvas", "moodle"
 CANVAS_NAME = re.compile(r"(?P<name>[^_/]*)_(?:LATE_|late_)?(?P<id>[1-9]\d*)_(?:\d+_|text\.html|link\.html)")
-MOODLE_NAME = re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_")
-"""How learning management systems name the files and folders in a download of all submissions."""
+MOODLE_NAME = re.compile(r"(?P<name>.*?)_(?P<id>\d*)_?assignsubmission_")
+BLACKBOARD_NAME = re.compile(r"(?P<name>.+?)_attempt_\d{4}(?:-\d\d){5}")
+"""How learning management systems name the files and folders in a download of all submissions.
+
+Moodle's default group has no ``id``. Blackboard's ``name`` is the assignment, followed by the username.
+"""
 _EDITION_FOLDERS = frozenset(str(edition) for lesson in GUIDED_NOTEBOOKS for edition in lesson.editions)
 _LATIN_ACCENTS = re.compile("[\u0300-\u036f]")
 

@@ -11,11 +11,11 @@ from statistics import fmean
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
-from hasim.course.grading.similarity import find_similar_work
+from hasim.course.grading.similarity import SimilarPair, find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.progress import Progress
 from hasim.course.lessons.selections import AFTER, BEFORE, build_test, list_test_ids
-from hasim.i18n import format_list, translate
+from hasim.i18n import LANGUAGES, format_list, translate
 
 BOM = "\ufeff"
 """The byte order mark, which some spreadsheets need to detect UTF-8."""
@@ -29,7 +29,8 @@ class LearnerGrades:
     `has_unread_work` says that a file could not be read, or may be another learner's.
     `notices` repeats the remarks on files that were not counted or may be someone else's, with all of their names.
     `has_omitted_exam` says that there is work on the exam, which was not to be graded. `other_work` has the ids of
-    the other exercises that were left out because they are not assigned.
+    the other exercises that were left out because they are not assigned. `work_ids` and `group` are those of the
+    `LearnerSubmission`.
     """
 
     name: str
@@ -41,34 +42,34 @@ class LearnerGrades:
     notices: tuple[str, ...] = ()
     has_omitted_exam: bool = False
     other_work: Collection[str] = ()
+    work_ids: Collection[tuple[str, str]] = ()
+    group: str = ""
 
 
 def format_gradebook(learners: Sequence[LearnerGrades], max_points: Mapping[str, int], lang: str = "en") -> str:
     """Format the gradebook as CSV, with a column for each key of `max_points`. A cell is empty without a grade."""
-    out = StringIO()
-    writer = csv.writer(out, lineterminator="\n")
-    trailing_columns = ("total", "maximum", "misconceptions", "same", "remarks")
-    trailing_headings = [translate(f"grade.{column}", lang) for column in trailing_columns]
-    writer.writerow([translate("grade.learner", lang), *max_points, *trailing_headings])
-    rows = [list_counted_grades(learner, max_points) for learner in learners]
+    counted = [list_counted_grades(learner, max_points) for learner in learners]
     similar = defaultdict(list)
-    for pair in find_similar_work(grade for row in rows for grade in row.values()):
+    for pair in list_similar_pairs(learners, counted):
         similar[pair.learner, pair.task].append(pair.other)
         similar[pair.other, pair.task].append(pair.learner)
-    for learner, counted in zip(learners, rows, strict=True):
-        writer.writerow(_format_row(learner, counted, max_points, similar, lang))
+    out = StringIO()
+    headings = _build_row(LearnerGrades(""), {}, max_points, {}, lang)
+    writer = csv.DictWriter(out, list(headings), lineterminator="\n")
+    writer.writeheader()
+    for learner, grades in zip(learners, counted, strict=True):
+        writer.writerow(_build_row(learner, grades, max_points, similar, lang))
     return BOM + out.getvalue()
 
 
-def _format_row(
+def _build_row(
     learner: LearnerGrades,
     counted: Mapping[str, SessionGrade],
     max_points: Mapping[str, int],
     similar: Mapping[tuple[str, str], list[str]],
     lang: str,
-) -> list[object]:
-    """Return the cells of a learner's row. `similar` has the learners with similar work, by learner and task."""
-    points = [f"{counted[name].points:g}" if name in counted else "" for name in max_points]
+) -> dict[str, object]:
+    """Return a learner's cell in each column, by heading. `similar` has who has similar work, by learner and task."""
     misconceptions = [f"{name}: {grade.misconception}" for name, grade in counted.items() if grade.misconception]
     duplicates = []
     for name in max_points:
@@ -77,8 +78,51 @@ def _format_row(
     remarks = list_remarks(learner, counted, lang)
     if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
         remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
-    texts = [_sanitize_cell("; ".join(items)) for items in (misconceptions, duplicates, remarks)]
-    return [_sanitize_cell(learner.name), *points, format_total(learner, counted), sum_points(max_points), *texts]
+    return {
+        translate("grade.learner", lang): _sanitize_cell(learner.name),
+        **{name: f"{counted[name].points:g}" if name in counted else "" for name in max_points},
+        translate("grade.total", lang): format_total(learner, counted),
+        translate("grade.maximum", lang): sum_points(max_points),
+        translate("grade.misconceptions", lang): _sanitize_cell("; ".join(misconceptions)),
+        translate("grade.same", lang): _sanitize_cell("; ".join(duplicates)),
+        translate("grade.remarks", lang): _sanitize_cell("; ".join(remarks)),
+    }
+
+
+def list_dropped_learners(earlier: Sequence[Sequence[str]], later: Sequence[Sequence[str]]) -> list[str]:
+    """List who has points in the cells of an earlier gradebook that are blank or missing in a later one."""
+    kept = set(_list_graded_cells(later))
+    return list(dict.fromkeys(name for name, task in _list_graded_cells(earlier) if (name, task) not in kept))
+
+
+def _list_graded_cells(table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
+    """List the learner and the task of each cell with points, in a gradebook of any language. A total has no task."""
+    learner_headings = {translate("grade.learner", lang) for lang in LANGUAGES}
+    total_headings = {translate("grade.total", lang) for lang in LANGUAGES}
+    heading: Sequence[str] = ()
+    cells = []
+    for row in table:
+        named = dict(zip(heading, row, strict=False))
+        if name := next((named[text].strip() for text in learner_headings if text in named), ""):
+            filled = [text for text, cell in named.items() if cell.strip()]
+            cells += [(name, "") for text in filled if text in total_headings]
+            cells += [(name, text) for text in filled if "/" in text]  # The id of every task has a slash.
+        elif learner_headings.intersection(row):
+            heading = row
+    return cells
+
+
+def list_similar_pairs(
+    learners: Sequence[LearnerGrades], counted: Sequence[Mapping[str, SessionGrade]]
+) -> list[SimilarPair]:
+    """Compare the learners' `counted` attempts. The members of a group are meant to have the same work."""
+    ids = defaultdict(set)
+    for learner in learners:
+        for task, work_id in learner.work_ids:
+            ids[learner.name, task].add(work_id)
+    groups = {learner.name: learner.group for learner in learners}
+    pairs = find_similar_work((grade for grades in counted for grade in grades.values()), ids)
+    return [pair for pair in pairs if not groups[pair.learner] or groups[pair.learner] != groups[pair.other]]
 
 
 def is_in_total(exercise: str) -> bool:

@@ -180,31 +180,26 @@ def _fits_one_learner(entries: Sequence[Entry]) -> bool:
     """Return whether at most one entry is a folder, and no two have the same exercise, except for session files."""
     if sum(entry.is_folder for entry in entries) > 1 or any(match_lms_name(entry.path.name) for entry in entries):
         return False
-    seen: set[str] = set()
-    for entry in entries:
-        if get_file_kind(entry.path.name) != SESSION_SUFFIX:
-            exercises = _list_exercises(entry)
-            if seen & exercises:
-                return False
-            seen |= exercises
-    return True
+    return _are_disjoint([_list_exercises(entry) for entry in entries if not _is_session(entry)])
+
+
+def _is_session(entry: Entry) -> bool:
+    return get_file_kind(entry.path.name) == SESSION_SUFFIX
+
+
+def _are_disjoint(sets: Sequence[set[str]]) -> bool:
+    return sum(map(len, sets)) == len({name for names in sets for name in names})
 
 
 def _has_only_sessions(folder: Entry) -> bool:
     """Return whether a folder has only session files. Each holds one task, so one learner must hand in several."""
-    return all(get_file_kind(entry.path.name) == SESSION_SUFFIX for entry in _list_candidates(folder))
+    return all(map(_is_session, _list_candidates(folder)))
 
 
 def _have_separate_work(entries: Sequence[Entry]) -> bool:
     """Return whether several entries have work, and no two have the same exercise."""
-    seen: set[str] = set()
-    count = 0
-    for exercises in filter(None, map(_list_exercises, entries)):
-        if seen & exercises:
-            return False
-        seen |= exercises
-        count += 1
-    return count > 1
+    work = [exercises for entry in entries if (exercises := _list_exercises(entry))]
+    return len(work) > 1 and _are_disjoint(work)
 
 
 def _list_exercises(entry: Entry) -> set[str]:

@@ -1,4 +1,4 @@
-"""Find the learner on the roster to whom a file belongs, whatever system has named it."""
+"""Find the learners on the roster to whom a file belongs, whatever system has named it."""
 
 from __future__ import annotations
 
@@ -7,7 +7,16 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from unicodedata import normalize
 
-from hasim.course.grading.file_names import is_own_name, match_lms_name, remove_own_names, split_words
+from hasim.course.grading.file_names import (
+    BLACKBOARD_NAME,
+    CANVAS,
+    MOODLE,
+    MOODLE_NAME,
+    is_own_name,
+    match_lms_name,
+    remove_own_names,
+    split_words,
+)
 from hasim.course.grading.roster import RosterEntry
 from hasim.host_files import HIDDEN_FOLDER
 
@@ -20,57 +29,89 @@ class OwnerIndex:
     """The ways in which a path can spell the name, login, or e-mail address of each learner."""
 
     def __init__(self, roster: Sequence[RosterEntry]) -> None:
-        self._numbers = [entry.numbers for entry in roster]
+        self._roster = roster
+        self._users = {entry.user for entry in roster}
         self._by_spelling: dict[str, set[int]] = defaultdict(set)
-        self._by_student_number: dict[str, set[int]] = defaultdict(set)
+        self._by_group: dict[str, set[int]] = defaultdict(set)
         for index, entry in enumerate(roster):
+            self._by_group[_join_words(entry.group)].add(index)
             for spelling in _list_spellings(entry):
-                if not spelling.isdigit():
-                    self._by_spelling[spelling].add(index)
-                elif len(spelling) >= MIN_STUDENT_NUMBER_DIGITS:
-                    self._by_student_number[spelling].add(index)
+                self._by_spelling[spelling].add(index)
+        self._by_group.pop("", None)
 
-    def find_owner(self, parts: Sequence[str]) -> int | None:
-        """Return the index of the only learner who fits every name in the parts of a path, or else None."""
+    def find_owners(self, parts: Sequence[str], *, is_folder: bool = False) -> frozenset[int]:
+        """Return the only learner who fits every name in the parts of a path, the members of a group, or nobody."""
         found: list[set[int]] = []
+        members: set[int] = set()
         for position, part in enumerate(parts):
             if part == HIDDEN_FOLDER:
                 break
-            if system_found := self.match_system_name(part):
+            is_file = position == len(parts) - 1 and not is_folder
+            if (system_found := self.match_system_name(part, is_file=is_file)) is not None:
                 found += system_found
+                members = self._find_members(part)
                 break  # The learner has chosen the rest of the path, which may name a partner.
             if position == 0 or not is_own_name(part):
                 found += self._match_text(part)
         owners = set.intersection(*found) if found else set()
-        return owners.pop() if len(owners) == 1 else None
+        return frozenset(owners if len(owners) == 1 else members)
 
-    def match_system_name(self, part: str) -> list[set[int]]:
-        """Return the learners for each name that Canvas or Moodle has put at the start of a file name."""
-        match = match_lms_name(part[:MAX_PATH_CHARACTERS])
-        return self._match_text(match[0]) if match else []
+    def match_system_name(self, part: str, *, is_file: bool = False) -> list[set[int]] | None:
+        """Return the learners for each name that a system has put at the start of a file name, or None if none has.
+
+        The list is empty for a group, and for a user who is not on the roster.
+        """
+        if match := BLACKBOARD_NAME.match(part[:MAX_PATH_CHARACTERS]):
+            pieces = match["name"].split("_")
+            usernames = (_join_words("".join(pieces[start:])) for start in range(1, len(pieces)))
+            return [self._by_spelling[name] for name in usernames if name in self._by_spelling][:1]
+        if not (match := match_lms_name(part[:MAX_PATH_CHARACTERS])):
+            return None
+        system = MOODLE if match.re is MOODLE_NAME else CANVAS
+        user = system, match["id"]
+        found = self._match_text(match[0])
+        # People also choose names that look like Canvas's, such as "lesson_1_2027_lee".
+        if not (found or system == MOODLE or user in self._users or (is_file and len(match["id"]) > 1)):
+            return None
+        if self._roster[0].user[0] == system:
+            return [own for each in found if (own := {index for index in each if self._roster[index].user == user})]
+        return found
+
+    def _find_members(self, part: str) -> set[int]:
+        """Return the members of the only group after which Moodle may have named a file or folder."""
+        match = MOODLE_NAME.match(part[:MAX_PATH_CHARACTERS])
+        members = self._by_group.get(_join_words(match["name"]), set()) if match else set()
+        return members if len({self._roster[index].group for index in members}) == 1 else set()
 
     def _match_text(self, text: str) -> list[set[int]]:
         """Return the learners who fit each name in a file name. Of overlapping names, the first and longest counts."""
         pieces = remove_own_names(text[:MAX_PATH_CHARACTERS]).split("/")
-        if owners := self._by_student_number.get("".join(pieces).strip(" _-")):
-            return [owners]
+        number = "".join(pieces).strip(" _-")
+        if number.isdigit() and len(number) >= MIN_STUDENT_NUMBER_DIGITS and number in self._by_spelling:
+            return [self._by_spelling[number]]
         return [owners for piece in pieces for owners in self._match_words(split_words(piece))]
 
     def _match_words(self, words: list[str]) -> Iterator[set[int]]:
         start = 0
         while start < len(words):
-            ends = range(min(len(words), start + MAX_NAME_WORDS), start, -1)
-            end = next((end for end in ends if "".join(words[start:end]) in self._by_spelling), None)
-            if end is None:
+            for end in range(min(len(words), start + MAX_NAME_WORDS), start, -1):
+                spelling = "".join(words[start:end])
+                if spelling in self._by_spelling and not spelling.isdigit():
+                    break
+            else:
                 start += 1
                 continue
-            owners = self._by_spelling["".join(words[start:end])]
+            owners = self._by_spelling[spelling]
             # A number beside the name decides between namesakes, as in "1002 Bo Kim" and "kimbo_LATE_1002".
             leading = words[:1] if start == 1 else []
             following = [word for word in words[end : end + 2] if word != "late"][:1]
-            numbered = {index for index in owners if self._numbers[index].intersection(leading + following)}
+            numbered = {index for index in owners if self._roster[index].numbers.intersection(leading + following)}
             yield numbered or owners
             start = end
+
+
+def _join_words(text: str) -> str:
+    return "".join(split_words(text))
 
 
 def _list_spellings(entry: RosterEntry) -> set[str]:
@@ -85,5 +126,5 @@ def _list_spellings(entry: RosterEntry) -> set[str]:
         words = split_words(name)[:MAX_NAME_WORDS]
         spellings |= {"".join(words[start:] + words[:start]) for start in range(len(words))}
     for login in entry.logins:
-        spellings |= {"".join(split_words(text)) for text in (login, login.partition("@")[0])}
+        spellings |= {_join_words(login), _join_words(login.partition("@")[0])}
     return spellings - {""}

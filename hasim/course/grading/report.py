@@ -24,6 +24,7 @@ from hasim.course.grading.gradebook import (
     list_counted_grades,
     list_notices,
     list_remarks,
+    list_similar_pairs,
     list_warnings,
     score_test,
     sum_points,
@@ -31,7 +32,6 @@ from hasim.course.grading.gradebook import (
 )
 from hasim.course.grading.roster import read_roster
 from hasim.course.grading.runner import grade_class
-from hasim.course.grading.similarity import find_similar_work
 from hasim.course.grading.submissions import find_submissions
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.registry import PRACTICE_EXAM, list_gradable_ids
@@ -222,16 +222,17 @@ class ClassReport:
         return build_frame(rows, {"task": str, "learner": str, "hints": int, "saw_solution": bool})
 
     def similar_work(self) -> pd.DataFrame:
-        """Return the pairs of attempts that share a random variant or an unusual sequence of commands.
+        """Return the pairs of attempts that share an origin, a random variant, or an unusual sequence of commands.
 
         Returns
         -------
         pandas.DataFrame
-            The columns are ``task``, ``learner``, ``other``, ``same_seed`` (bool), and ``shared_actions`` (int).
-            A pair is a reason to ask the learners, not proof of copying.
+            The columns are ``task``, ``learner``, ``other``, ``same_seed`` (bool), ``shared_actions`` (int), and
+            ``same_id`` (bool: both come from one notebook). A pair is a reason to ask the learners, not proof of
+            copying.
         """
         dtypes = {"task": str, "learner": str, "other": str, "same_seed": bool, "shared_actions": int}
-        return build_frame(find_similar_work(self._grades), dtypes)
+        return build_frame(list_similar_pairs(self._learners, self._rows), dtypes | {"same_id": bool})
 
     def to_html(self) -> str:
         """Return the report as a page that needs no other file and contains no scripts.
@@ -320,7 +321,8 @@ def grade_submissions(
     ExerciseError
         If `exercises` is not a built lesson.
     ValueError
-        If `roster` has no learners, if `lessons` names no homework, or if it is given together with `exam`.
+        If `roster` has no learners or an unclear row, if `lessons` names no homework, or if it is given together
+        with `exam`.
 
     Warns
     -----

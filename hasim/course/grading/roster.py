@@ -2,52 +2,55 @@
 
 from __future__ import annotations
 
-import csv
 import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from io import BytesIO, StringIO
-from statistics import mode
 
-from hasim.course.grading.roster_columns import RosterColumns, classify_heading, find_columns, is_code
-from hasim.host_files import read_bytes
+from hasim.course.grading.file_names import CANVAS, MOODLE
+from hasim.course.grading.roster_columns import RosterColumns, Row, find_columns, has_participant_ids
+from hasim.course.grading.roster_rows import find_heading, format_row, is_footer
+from hasim.course.grading.tables import MAX_ROWS, parse_table, read_table
 from hasim.i18n import format_list, translate
-from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes
 
 CANVAS_SUBHEADING = "Points Possible"
-MAX_ROWS, MAX_TITLE_ROWS, MAX_ROSTER_MB = 20_000, 30, 8
-_FORMAT_ADVICE = 'list one name per line, or use a CSV or .xlsx file with a column "name"'
-_FOOTERS = ("total", "sum", "合計", "計")
-_DELIMITERS = "\t;|,"
-_XLSX_SIGNATURE, _XLS_SIGNATURE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
-_INVERTED_NAME = re.compile(r'[^,;|\t\d@"]+, [^,;|\t\d@"]+')
-Row = list[str]
+_NO_LEARNERS = 'no learners found; list one name per line, or use a CSV or .xlsx file with a column "name"'
+_NO_VALUE = re.compile(r"#?N/A|#[A-Z/0]+[!?]|\W*", re.IGNORECASE)
+"""Matches a spreadsheet's errors, such as "#REF!", and a dash or a rule."""
 
 
 @dataclass(frozen=True, slots=True)
 class RosterEntry:
-    """A learner, with the name for the gradebook and the index of the learner's row in `Roster.rows`.
+    """A learner, with the name for the gradebook and the `cells` of the learner's row.
 
-    A path can spell one of `names` or `logins`, which include e-mail addresses. `numbers` tell namesakes apart.
+    A path can spell one of `names` or `logins`, which include e-mail addresses. `numbers` tell namesakes apart. If the
+    roster is an export, `user` has the system and the learner's number in it, and `group` the group in Moodle.
     """
 
     label: str
     names: tuple[str, ...] = ()
     logins: tuple[str, ...] = ()
     numbers: frozenset[str] = frozenset()
-    row: int = 0
+    cells: Sequence[str] = ()
+    user: tuple[str, str] = ("", "")
+    group: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Roster:
-    """The learners, and the table from which they were read. `heading` is empty if the table has none."""
+    """The learners, and what else is known about their table. `heading` is empty if it has none.
+
+    `system` has exported the table, or is "". `maximums` is the row in which Canvas gives the maximum of each
+    assignment. `omitted` describes the titles and the other rows that name nobody.
+    """
 
     entries: list[RosterEntry]
     heading: Row
-    rows: list[Row]
     columns: RosterColumns
-    legacy_encoding: str = ""
+    system: str
+    maximums: Row
+    omitted: list[str]
+    legacy_encoding: str
 
     def describe(self, lang: str) -> str:
         """Say what was read, so that the instructor can see a mistake."""
@@ -58,6 +61,8 @@ class Roster:
         else:
             source = translate("roster.no-heading", lang, name=self.entries[0].label)
         text = translate("roster.read", lang, count=len(self.entries), source=source)
+        if self.omitted:
+            text += translate("roster.omitted", lang, count=len(self.omitted), rows=format_list(self.omitted, lang))
         if self.legacy_encoding:
             text += translate("roster.encoding", lang, encoding=self.legacy_encoding)
         return text
@@ -65,109 +70,59 @@ class Roster:
 
 def read_roster(path: str, encoding: str = "") -> Roster:
     """Read a text or .xlsx file. Raise OSError if it is unreadable, and ValueError if it is no roster."""
-    data = read_bytes(path)
-    if len(data) > MAX_ROSTER_MB * 2**20:
-        raise ValueError(f"larger than {MAX_ROSTER_MB} MiB")
-    if data.startswith(_XLSX_SIGNATURE):
-        return _build_roster(_read_workbook(data))
-    if data.startswith(_XLS_SIGNATURE):
-        raise ValueError("this kind of workbook cannot be read; save it as .xlsx or CSV, without a password")
-    try:
-        decoded = DecodedText(data.decode(encoding)) if encoding else decode_bytes(data)
-    except (UnknownEncodingError, UnicodeError) as error:
-        problem = f"not text in {encoding or 'a known encoding'}"
-        raise ValueError(f"{problem}; save it as UTF-8, or name its encoding with --encoding") from error
-    except LookupError as error:
-        raise ValueError(f"unknown encoding: {encoding}") from error
-    return replace(parse_roster(decoded.text), legacy_encoding=decoded.legacy_encoding)
+    return _build_roster(*read_table(path, encoding))
 
 
 def parse_roster(text: str) -> Roster:
-    """Parse a table, or a list with one name per line. Raise ValueError if it has no learners."""
-    text = text.lstrip("\ufeff").rstrip("\x1a\0")
-    text = re.sub(r'\A"?sep=.*', "", text.replace("\r\n", "\n").replace("\r", "\n"))  # A hint for Excel.
-    try:
-        return _build_roster(_split_cells(text))
-    except csv.Error as error:
-        raise ValueError(f"not a valid CSV file: {error}") from None
+    """Parse a table, or a list with one name per line. Raise ValueError if it has no learners or an unclear row."""
+    return _build_roster(parse_table(text))
 
 
-def _read_workbook(data: bytes) -> list[Row]:
-    """Return the cells of the only sheet that has any, or else of the only one with a heading for names."""
-    import pandas as pd
-
-    try:
-        frames = pd.read_excel(
-            BytesIO(data), None, header=None, dtype=str, na_filter=False, nrows=MAX_ROWS + 1, engine="openpyxl"
-        )
-    except Exception as error:  # openpyxl raises many types for damaged data.
-        raise ValueError(f"not a valid .xlsx file ({error}); save it as CSV") from error
-    sheets: dict[str, list[Row]] = {name: frame.to_numpy().tolist() for name, frame in frames.items() if frame.size}
-    if len(sheets) > 1:
-        sheets = {name: rows for name, rows in sheets.items() if _find_known_heading(rows) is not None} or sheets
-    if len(sheets) > 1:
-        raise ValueError(f"several sheets could be the roster ({', '.join(sheets)}); save that one by itself")
-    return next(iter(sheets.values()), [])
-
-
-def _split_cells(text: str) -> list[Row]:
-    """Split a text at the delimiter that gives the most known headings, or else the most rows of equal width."""
-
-    def split(delimiter: str, *, strict: bool = False) -> list[Row]:
-        return list(csv.reader(StringIO(text), delimiter=delimiter, skipinitialspace=True, strict=strict))
-
-    def score(delimiter: str) -> tuple[int, int]:
-        rows = [row for row in split(delimiter) if row]
-        known = max(map(_count_known_headings, rows[:MAX_TITLE_ROWS]), default=0)
-        widths = Counter(len(row) for row in rows if len(row) > 1)
-        return known, max(widths.values(), default=0)
-
-    # csv.Sniffer is misled by the commas in names such as "Lee, Ann".
-    delimiter = max(_DELIMITERS, key=score)
-    rows = split(delimiter)
-    if any("\n" in cell for row in rows for cell in row):
-        split(delimiter, strict=True)  # A quotation mark that is never closed would swallow the rows after it.
-    lines = [line.strip() for line in text.split("\n") if line.strip()]
-    has_only_names = all(_INVERTED_NAME.fullmatch(line) for line in lines if "," in line)
-    if delimiter == "," and has_only_names and score(delimiter)[0] < 2:
-        return [[line.strip('"')] for line in lines]
-    return rows
-
-
-def _build_roster(table: list[Row]) -> Roster:
+def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
     if len(table) > MAX_ROWS:
         raise ValueError(f"more than {MAX_ROWS} rows")
     width = max(map(len, table), default=0)
-    rows = [row + [""] * (width - len(row)) for row in table if _has_content(row)]
-    index = _find_known_heading(rows)
-    if index is None:
-        index = _find_unknown_heading(rows)
-    heading = [] if index is None else rows[index]
-    rows = rows if index is None else rows[index + 1 :]
-    if rows and next(filter(str.strip, rows[-1])).strip().casefold() in _FOOTERS:
-        rows = rows[:-1]
-    # A long table may repeat its heading, and Canvas describes each assignment below it.
-    cells_by_row = {
-        number: list(map(_clean_cell, row))
-        for number, row in enumerate(rows)
-        if row != heading and not is_canvas_subheading(row)
+    table = [row + [""] * (width - len(row)) for row in table]
+    cleaned = {number: list(map(_clean_cell, row)) for number, row in enumerate(table, 1)}
+    rows = {number: row for number, row in cleaned.items() if _has_content(row)}
+    if not rows:
+        raise ValueError(_NO_LEARNERS)
+    heading_number = find_heading(rows)
+    heading = rows.get(heading_number, [])
+    maximums = next((row for row in rows.values() if CANVAS_SUBHEADING in row), [])
+    # A long table may repeat its heading.
+    rows = {number: row for number, row in rows.items() if row not in (heading, maximums)}
+    body = {number: row for number, row in rows.items() if number > heading_number}
+    if body and is_footer(*max(body.items())):
+        body.popitem()
+    columns = find_columns(heading, list(body.values()))
+    system, user_column = _detect_system(heading, list(body.values()), maximums)
+    entries = {
+        number: entry
+        for number, row in body.items()
+        if (entry := _build_entry(row, table[number - 1], columns, (system, row[user_column]))).label
     }
-    columns = find_columns(heading, list(cells_by_row.values()))
-    entries = [_build_entry(cells, columns, number) for number, cells in cells_by_row.items()]
-    entries = [entry for entry in entries if entry.label]
     if not entries:
-        raise ValueError(f"no learners found; {_FORMAT_ADVICE}")
-    return Roster(_label_namesakes(entries), [cell.strip() for cell in heading], rows, columns)
+        raise ValueError(_NO_LEARNERS)
+    omitted = [format_row(number, row) for number, row in rows.items() if number not in entries]
+    return Roster(_label_namesakes([*entries.values()]), heading, columns, system, maximums, omitted, legacy_encoding)
 
 
-def is_canvas_subheading(row: Row) -> bool:
-    """Return whether a row is the one in which Canvas gives the maximum of each assignment."""
-    return any(cell.split() == CANVAS_SUBHEADING.split() for cell in row)
+def _detect_system(heading: Row, rows: Sequence[Row], maximums: Row) -> tuple[str, int]:
+    """Return the system that has exported a table, or "", and the column of its user numbers."""
+    has_canvas_names = {"Student", "LastName"} & {*heading} and {"Section", "SIS Login ID"} & {*heading}
+    if "ID" in heading and (maximums or has_canvas_names):
+        return CANVAS, heading.index("ID")
+    if heading and has_participant_ids([row[0] for row in rows]):
+        return MOODLE, 0
+    return "", 0
 
 
 def _clean_cell(cell: str) -> str:
     """Normalize spaces, and restore a whole number that a spreadsheet has formatted, unless it has lost digits."""
     text = " ".join(cell.split())
+    if _NO_VALUE.fullmatch(text):
+        return ""
     if whole := re.fullmatch(r"(\d+)\.0+", text):
         return whole[1]
     scientific = re.fullmatch(r"(\d)\.(\d+)E\+?(\d\d?)", text, re.IGNORECASE)
@@ -177,52 +132,21 @@ def _clean_cell(cell: str) -> str:
 
 
 def _has_content(row: Row) -> bool:
-    """Return whether a row is more than blanks, a rule of dashes, or a comment."""
-    filled = [cell for cell in row if any(map(str.isalnum, cell))]
-    return bool(filled) and not filled[0].lstrip().startswith("# ")
+    """Return whether a row is neither blank nor a comment."""
+    return not next(filter(None, row), "# ").startswith("# ")
 
 
-def _count_known_headings(row: Row) -> int:
-    return sum(bool(classify_heading(cell)) for cell in row)
-
-
-def _find_known_heading(rows: Sequence[Row]) -> int | None:
-    """Return the index of the first row with the most known headings, of which one must be for a name or an ID."""
-    counts = {}
-    for index, row in enumerate(rows[:MAX_TITLE_ROWS]):
-        others = [other for other in rows if other != row]
-        for column, cell in enumerate(row):
-            # "Student" is no heading if it is also the role of others.
-            if classify_heading(cell) not in ("", "other") and all(other[column] != cell for other in others):
-                counts[index] = _count_known_headings(row)
-    return max(counts, key=counts.__getitem__, default=None)
-
-
-def _find_unknown_heading(rows: Sequence[Row]) -> int | None:
-    """Return the index of the row that has a word above a column of numbers or addresses.
-
-    Without that evidence, the first row counts as a learner, because an extra blank row does no harm.
-    """
-    for index, row in enumerate(rows[:MAX_TITLE_ROWS]):
-        below = rows[index + 1 :]
-        filled_count = mode(sum(map(bool, other)) for other in below) if below else 0
-        if sum(map(bool, row)) < max(2, filled_count):
-            continue  # A title.
-        for column, cell in enumerate(row):
-            values = [other[column] for other in below if other[column].strip()]
-            if cell.strip() and not is_code(cell) and values and all(map(is_code, values)):
-                return index
-        return None
-    return None
-
-
-def _build_entry(cells: Row, columns: RosterColumns, row: int) -> RosterEntry:
-    name = " ".join(cells[column] for column in columns.name if cells[column])
-    names = tuple(filter(None, (name, *(cells[column] for column in columns.aliases))))
-    logins = tuple(cells[column] for column in columns.logins if cells[column])
+def _build_entry(row: Row, cells: Row, columns: RosterColumns, user: tuple[str, str]) -> RosterEntry:
+    """Return the learner in a cleaned row, whose original is `cells`. `user` has the system and its user's ID."""
+    name = " ".join(row[column] for column in columns.name if row[column])
+    names = tuple(filter(None, (name, *(row[column] for column in columns.aliases))))
+    logins = tuple(row[column] for column in columns.logins if row[column])
     # Moodle writes "Participant 123".
-    numbers = frozenset(number for login in logins for number in re.findall(r"\d+$", login))
-    return RosterEntry(next(iter(names + logins), ""), names, logins, numbers, row)
+    numbers = frozenset(re.findall(r"(?m)\d+$", "\n".join(logins)))
+    system, user_id = user
+    group = row[columns.group] if system == MOODLE and columns.group else ""
+    user = system, re.sub(r"\D", "", user_id)
+    return RosterEntry((*names, *logins, "")[0], names, logins, numbers, cells, user, group)
 
 
 def _label_namesakes(entries: Sequence[RosterEntry]) -> list[RosterEntry]:

@@ -10,20 +10,26 @@ from functools import cache
 from hasim.course.grading.file_names import split_words
 from hasim.data import load_toml
 
-_PARTICIPANT = re.compile(r"(?P<word>[^\d@]{3,}?) ?\d+")
+_PARTICIPANT = re.compile(r"(?![a-z_.-]+\d|[A-Z_.-]+\d)(?P<word>[^\d@]{3,}?) ?[1-9]\d*")
+"""Unlike a login or a student number, such as "stu101", it has a word and no leading zeros."""
 _LOGIN = re.compile(r"[a-z][a-z._-]+|\S*[\d@]\S*")
 _DECIMAL_OR_DATE = re.compile(r"\d+[.,:/-][\d.,:/-]+")
-_UNSPACED_FULL_NAME = re.compile(r"[\u3040-\u9fff\uac00-\ud7af]{4,}")
-Column = list[str]
+_FULL_NAME = re.compile(r" |\A[\u3040-\u9fff\uac00-\ud7af]{4,}\Z")
+IDENTIFYING_KINDS = ("name", "given", "family", "alias", "login")
+Column = Row = list[str]
 
 
 @dataclass(frozen=True, slots=True)
 class RosterColumns:
-    """The indexes of the columns that together make the name, that have other forms of it, and that have logins."""
+    """The indexes of the columns that together make the name, that have other forms of it, and that have logins.
+
+    `group` is the column of the groups, or 0.
+    """
 
     name: tuple[int, ...] = ()
     aliases: tuple[int, ...] = ()
     logins: tuple[int, ...] = ()
+    group: int = 0
 
 
 @cache
@@ -36,6 +42,16 @@ def classify_heading(heading: str) -> str:
     return _load_headings().get("".join(split_words(heading[:100])), "")
 
 
+def count_known_headings(row: Row) -> int:
+    """Count the cells that `classify_heading` knows."""
+    return sum(bool(classify_heading(cell)) for cell in row)
+
+
+def is_full_name(cell: str) -> bool:
+    """Return whether a cell is long enough to have both parts of a name."""
+    return _FULL_NAME.search(cell) is not None
+
+
 def is_code(cell: str) -> bool:
     """Return whether a cell has a digit or is an e-mail address, as no name does."""
     return re.search(r"[\d@]", cell) is not None
@@ -43,7 +59,7 @@ def is_code(cell: str) -> bool:
 
 def has_participant_ids(cells: Sequence[str]) -> bool:
     """Return whether all cells are like Moodle's "Participant 123", in one language."""
-    matches = [_PARTICIPANT.fullmatch(cell.strip()) for cell in cells]
+    matches = [_PARTICIPANT.fullmatch(cell) for cell in cells]
     return all(matches) and len({match["word"] for match in matches if match}) == 1
 
 
@@ -56,7 +72,8 @@ def find_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> Roste
     unknown = {index: cells for index, cells in columns.items() if not kinds[index]}
     name = _find_name_by_heading(kinds, unknown) or _find_name_by_content(unknown)
     aliases = [index for index, kind in kinds.items() if kind in ("name", "alias") and index not in name]
-    return RosterColumns(name, tuple(aliases), _find_logins(kinds, unknown, name))
+    group = next((index for index, kind in kinds.items() if kind == "group"), 0)
+    return RosterColumns(name, tuple(aliases), _find_logins(kinds, unknown, name), group)
 
 
 def _find_logins(kinds: dict[int, str], unknown: dict[int, Column], name: tuple[int, ...]) -> tuple[int, ...]:
@@ -102,7 +119,7 @@ def _has_words(cells: Column) -> bool:
 
 
 def _has_full_names(cells: Column) -> bool:
-    return 2 * sum(" " in cell or bool(_UNSPACED_FULL_NAME.fullmatch(cell)) for cell in cells) >= len(cells)
+    return 2 * sum(map(is_full_name, cells)) >= len(cells)
 
 
 def _has_logins(cells: Column, *, allow_numbers: bool) -> bool:

@@ -176,7 +176,8 @@ def _collect_grades(
     remarks += [translate(key, lang, files=_format_file_names(names)) for key, names in files_by_message.items()]
     notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
     notices += tuple(grade.remark for grade in list_slips(grades))
-    return LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, bool(problems), started, notices)
+    learner = LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, bool(problems), started, notices)
+    return replace(learner, work_ids=frozenset(submission.work_ids), group=submission.group)
 
 
 def _account_for_missing_work(learner: LearnerGrades, whole: LearnerSubmission, key: str, lang: str) -> LearnerGrades:

@@ -35,6 +35,7 @@ from hasim.i18n import translate
 
 DOWNLOAD_INDEX = "index.html"
 """The table of contents that some systems put at the top of a download."""
+Owners = frozenset[int]
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +46,11 @@ class ClassSubmissions:
     unowned: Sequence[Path] = ()
     skipped: Sequence[Path] = ()
     has_roster: bool = False
+
+    def describe_learners(self, lang: str) -> str:
+        """Say whom the layout has made the learners, so that the instructor can see a mistake."""
+        names = "; ".join(submission.learner for submission in self.submissions)
+        return translate("grade.learners", lang, count=len(self.submissions), names=names)
 
     def list_notices(self, lang: str) -> list[str]:
         """Return a line for each file that was given to nobody."""
@@ -78,10 +84,10 @@ class _RosterReader:
 
     def __init__(self, roster: Sequence[RosterEntry], lang: str, excluded: Collection[Path]) -> None:
         self._index = OwnerIndex(roster)
-        self._readers = [SubmissionReader(LearnerSubmission(entry.label), lang) for entry in roster]
+        self._readers = [SubmissionReader(LearnerSubmission(entry.label, group=entry.group), lang) for entry in roster]
         self._lang = lang
         self._excluded = excluded
-        self._folder_counts: Counter[int | None] = Counter()
+        self._folder_counts: Counter[Owners] = Counter()
         self._unowned: list[Path] = []
 
     def read(self, paths: Sequence[Path]) -> ClassSubmissions:
@@ -95,11 +101,11 @@ class _RosterReader:
                     root: Entry = DiskEntry(link)
                 else:
                     root = self._open(path, parts, stack, is_only=len(paths) == 1)
-                for entry, owner in self._assign_files(root, parts):
-                    if owner is not None:
+                for entry, owners in self._assign_files(root, parts):
+                    for owner in owners:
                         self._readers[owner].submission.is_workspace |= path.name == LESSONS_FOLDER
                         entry.read(self._readers[owner])
-                    elif entry.path.name != DOWNLOAD_INDEX and not is_incidental(entry.path):
+                    if not owners and entry.path.name != DOWNLOAD_INDEX and not is_incidental(entry.path):
                         # The files of a lesson folder are too many to list.
                         folders = [folder for folder in entry.path.parents if folder.name == LESSONS_FOLDER]
                         self._unowned.append(path if path in folders else entry.path)
@@ -108,7 +114,7 @@ class _RosterReader:
 
     def _open(self, path: Path, parts: tuple[str, ...], stack: ExitStack, *, is_only: bool) -> Entry:
         """Return the entry for a path. An archive stays open until `stack` closes."""
-        has_owner = self._index.find_owner(parts) is not None
+        has_owner = self._index.find_owners(parts)
         if path.is_symlink() and path.is_dir() and (is_only or not has_owner):
             return DiskEntry(path.resolve(), self._excluded)  # A link to the class folder.
         is_archive = get_file_kind(path.name) == ARCHIVE_SUFFIX and path.is_file()
@@ -120,35 +126,35 @@ class _RosterReader:
                     raise
         return DiskEntry(path, self._excluded)
 
-    def _assign_files(self, root: Entry, parts: tuple[str, ...]) -> list[tuple[Entry, int | None]]:
-        """Return each file with its owner, or with None if it has no single one."""
+    def _assign_files(self, root: Entry, parts: tuple[str, ...]) -> list[tuple[Entry, Owners]]:
+        """Return each file with its owner, the members of its group, or nobody."""
         found = list(self._walk(root, parts, depth=0))
         # If a download has two users who both fit one learner, at least one of them is not that learner.
         users = defaultdict(set)
-        for entry, owner in found:
+        for entry, owners in found:
             if (match := match_lms_name(entry.path.name)) and self._index.match_system_name(entry.path.name):
-                users[entry.path.parent, owner].add(match["id"])
-        return [(entry, None if len(users[entry.path.parent, owner]) > 1 else owner) for entry, owner in found]
+                users[entry.path.parent, owners].add(match["id"])
+        return [(entry, Owners() if len(users[entry.path.parent, owners]) > 1 else owners) for entry, owners in found]
 
-    def _walk(self, entry: Entry, parts: tuple[str, ...], depth: int) -> Iterator[tuple[Entry, int | None]]:
-        """Yield the files, and the folders that need not or cannot be searched, each with its owner."""
-        owner = self._index.find_owner(parts)
-        if owner is None and entry.path.name == ".git":
+    def _walk(self, entry: Entry, parts: tuple[str, ...], depth: int) -> Iterator[tuple[Entry, Owners]]:
+        """Yield the files, and the folders that need not or cannot be searched, each with its owners."""
+        owners = self._index.find_owners(parts, is_folder=entry.is_folder)
+        if not owners and entry.path.name == ".git":
             return
-        if not entry.is_folder or (parts and self._index.match_system_name(parts[-1])):
-            yield entry, owner
+        if not entry.is_folder or (parts and self._index.match_system_name(parts[-1]) is not None):
+            yield entry, owners
             return
-        self._folder_counts[owner] += 1
-        if depth >= MAX_DEPTH or self._folder_counts[owner] > MAX_FOLDERS:
-            if owner is None:
+        self._folder_counts[owners] += 1
+        if depth >= MAX_DEPTH or self._folder_counts[owners] > MAX_FOLDERS:
+            if not owners:
                 self._unowned.append(entry.path)
-            else:
+            for owner in owners:
                 self._readers[owner].report("", "grade.too-many-folders")
             return
         try:
             children = entry.list_children()
         except OSError:
-            yield entry, owner  # The learner's reader reports the reason.
+            yield entry, owners  # The learner's reader reports the reason.
             return
         for child in children:
             yield from self._walk(child, (*parts, child.path.name), depth + 1)

@@ -82,7 +82,8 @@ class LearnerSubmission:
     `files` are the real files that were read, and `unused` names the submitted files that hold no exercises. `sources`
     has the names of the files and folders that were assigned to the learner without a roster. `is_workspace` is true
     for a learner's own lesson folder, which has unopened lessons.
-    `used_notebooks` names the notebooks that hold any work, graded or not.
+    `used_notebooks` names the notebooks that hold any work, graded or not. `work_ids` has the exercise and the random
+    ID of each session that has one. The learners of a `group` hand in the same files.
     """
 
     learner: str
@@ -95,6 +96,8 @@ class LearnerSubmission:
     sources: set[str] = field(default_factory=set, compare=False)
     is_workspace: bool = False
     used_notebooks: set[str] = field(default_factory=set, compare=False)
+    work_ids: set[tuple[str, str]] = field(default_factory=set, compare=False)
+    group: str = ""
 
     @property
     def is_empty(self) -> bool:
@@ -110,6 +113,7 @@ class LearnerSubmission:
         self.done_keys |= other.done_keys
         self.sources |= other.sources
         self.used_notebooks |= other.used_notebooks
+        self.work_ids |= other.work_ids
         self.is_workspace |= other.is_workspace
         self.predictions = other.predictions | self.predictions
 
@@ -190,6 +194,9 @@ class SubmissionReader:
             work = file.work
             self._add_sessions(file.path, [*work.attempts.values(), *work.sessions.values()], file.modified)
             self._add_predictions(work)
+            for key, work_id in list(work.ids.items())[:MAX_FILES]:
+                if exercise := read_exercise_name(work.attempts.get(key) or work.sessions.get(key, "")):
+                    self.submission.work_ids.add((exercise, work_id))
             if file.kind == NOTEBOOK_SUFFIX and not work.is_empty:
                 self.submission.used_notebooks.add(file.path.name)
             # These keys mark the lesson cards that the learner has finished.

@@ -1,95 +1,117 @@
-"""Fill the totals into a Moodle grading worksheet or a Canvas gradebook export, for upload to that system."""
+"""Make the file that brings one grade per learner back to Moodle or Canvas.
+
+Both systems import every column that they know, so the file repeats only what identifies a learner.
+"""
 
 from __future__ import annotations
 
 import csv
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
 from io import StringIO
 from math import isfinite
 from unicodedata import normalize
 
-from hasim.course.grading.roster import CANVAS_SUBHEADING, Roster, Row, is_canvas_subheading
-from hasim.course.grading.roster_columns import has_participant_ids
+from hasim.course.grading.file_names import CANVAS, MOODLE
+from hasim.course.grading.roster import CANVAS_SUBHEADING, Roster
 
-_MOODLE_HEADINGS = (("grade", "maximum grade"), ("評点", "最大評点"))
-_MOODLE_NUMBER = re.compile(r"\d+[.,]\d\d")
-
-
-def is_export(roster: Roster) -> bool:
-    """Return whether a roster comes from Moodle or Canvas, even if it is not fit for an upload."""
-    has_moodle_ids = "identifier" in map(str.casefold, roster.heading) and _has_participant_column(roster)
-    return is_uploadable(roster) or has_moodle_ids or any(map(is_canvas_subheading, roster.rows))
-
-
-def is_uploadable(roster: Roster) -> bool:
-    """Return whether `format_upload` can fill in a roster."""
-    starts_right = roster.heading[:2] == ["Student", "ID"] or roster.heading[:3] == ["LastName", "FirstName", "ID"]
-    fits_canvas = starts_right and "Section" in roster.heading
-    return fits_canvas or _find_moodle_column(roster) is not None
+_CANVAS_IDENTITY = (
+    *("Student", "LastName", "FirstName", "ID"),
+    *("SIS User ID", "SIS Login ID", "Integration ID", "Root Account", "Section"),
+)
+"""The columns that precede the grades, in the order that Canvas requires."""
+_CANVAS_ASSIGNMENT = re.compile(r"(?P<title>.+) \(\d+\)")
+_MOODLE_NUMBER = re.compile(r"(\d+([.,]\d+)?)?")
 
 
-def _has_participant_column(roster: Roster) -> bool:
-    return any(has_participant_ids([row[column] for row in roster.rows]) for column in roster.columns.logins)
+class NoUploadError(ValueError):
+    """No file can be made for an upload. The argument is the key of the message that says why."""
 
 
-def _find_moodle_column(roster: Roster) -> tuple[int, float] | None:
-    """Return the index of the grades and their maximum, if the roster is a Moodle worksheet in any language."""
-    if not _has_participant_column(roster):
-        return None
-    headings = [text.casefold() for text in roster.heading]
-    pairs = [
-        (headings.index(grade), headings.index(most))
-        for grade, most in _MOODLE_HEADINGS
-        if {grade, most} <= {*headings}
-    ]
-    if not pairs:
-        # In another language, the maximum is the last column of such numbers, and follows the grade.
-        numeric = [
-            column
-            for column in range(2, len(headings))
-            if all(_MOODLE_NUMBER.fullmatch(row[column]) for row in roster.rows)
-        ]
-        pairs = [(column - 1, column) for column in numeric[-1:]]
-    for grade_column, maximum_column in pairs:
-        maximums = {_parse_number(row[maximum_column]) for row in roster.rows}
-        if len(maximums) == 1 and (maximum := maximums.pop()):
-            return grade_column, maximum
-    return None
+@dataclass(frozen=True, slots=True)
+class UploadLayout:
+    """The roster's columns that go before and after the grade, and the grade's heading and maximum."""
+
+    before: Sequence[int]
+    heading: str
+    maximum: float
+    after: Sequence[int] = ()
+    is_new: bool = False
+    """Whether Canvas does not have the assignment yet."""
 
 
-def format_upload(roster: Roster, totals: Sequence[float | None], maximum: float, title: str) -> str:
-    """Return the roster as CSV, with the total of each entry that has one. `title` names a new column for Canvas."""
-    heading = list(roster.heading)
-    rows = [list(row) for row in roster.rows]
-    learner_rows = [rows[entry.row] for entry in roster.entries]
-    column, system_maximum = _find_moodle_column(roster) or _prepare_canvas_column(heading, rows, title, maximum)
-    for row, total in zip(learner_rows, totals, strict=True):
-        if total is not None:
-            row[column] = f"{total / maximum * system_maximum:.2f}"  # Both accept a point in any language.
+def list_assignments(roster: Roster) -> list[str]:
+    """List the headings of the assignments in a Canvas export."""
+    return [text for text in roster.heading if roster.system == CANVAS and _CANVAS_ASSIGNMENT.fullmatch(text)]
+
+
+def match_assignments(roster: Roster, name: str) -> list[str]:
+    """List the headings that have a name, with or without the number that Canvas appends."""
+    pattern = re.escape(normalize("NFKC", " ".join(name.split()))) + r"( \(\d+\))?"
+    return [text for text in roster.heading if re.fullmatch(pattern, normalize("NFKC", text), re.IGNORECASE)]
+
+
+def find_layout(roster: Roster, assignment: str, maximum: float) -> UploadLayout:
+    """Return the layout of the upload. In Canvas, a new `assignment` is worth `maximum`. Raise NoUploadError."""
+    if roster.system == MOODLE:
+        return _find_moodle_layout(roster)
+    if roster.system != CANVAS:
+        raise NoUploadError("upload.no-export")
+    if "Section" not in roster.heading or not {"Student", "LastName"} & {*roster.heading}:
+        raise NoUploadError("upload.no-column")
+    identity = [roster.heading.index(text) for text in _CANVAS_IDENTITY if text in roster.heading]
+    for heading in match_assignments(roster, assignment):
+        if points := _parse_number(dict(zip(roster.heading, roster.maximums, strict=False)).get(heading, "")):
+            return UploadLayout(identity, heading, points)
+        raise NoUploadError("upload.no-maximum")
+    return UploadLayout(identity, assignment, maximum, is_new=True)
+
+
+def _find_moodle_layout(roster: Roster) -> UploadLayout:
+    """Find the columns of a worksheet in any language. The maximum is the same in every row, and follows the grade."""
+    columns = list(zip(*(entry.cells for entry in roster.entries), strict=True))
+    for column in range(len(columns) - 2, 0, -1):
+        maximums = set(map(_parse_number, columns[column + 1]))
+        heading = roster.heading[column]
+        has_grades = heading == "Grade" or all(map(_MOODLE_NUMBER.fullmatch, columns[column]))
+        if has_grades and len(maximums) == 1 and (maximum := maximums.pop()):
+            break
+    else:
+        raise NoUploadError("upload.no-maximum")
+    # Moodle requires "Last modified (grade)", which follows "Last modified (submission)".
+    times = [index for index, text in enumerate(roster.heading) if index > column and text.endswith((")", "）"))]
+    named = [index for index in times if heading.casefold() in roster.heading[index].casefold()]
+    if not times:
+        raise NoUploadError("upload.no-column")
+    return UploadLayout(
+        [0, *(index for index in roster.columns.name if index)], heading, maximum, (named or times)[-1:]
+    )
+
+
+def scale_totals(totals: Sequence[float | None], maximum: float, layout: UploadLayout) -> list[str]:
+    """Return each total out of `maximum` as the system's grade, or "". Both systems accept a point in any language."""
+    return ["" if total is None else f"{total / maximum * layout.maximum:.2f}" for total in totals]
+
+
+def format_upload(roster: Roster, grades: Sequence[str], layout: UploadLayout) -> str:
+    """Return the upload as CSV, with a row for each entry of the roster that has a grade."""
+
+    def build_row(cells: Sequence[str], grade: str) -> list[str]:
+        return [*(cells[column] for column in layout.before), grade, *(cells[column] for column in layout.after)]
+
+    rows = [build_row(roster.heading, layout.heading)]
+    if roster.system == CANVAS:
+        rows.append([CANVAS_SUBHEADING, *[""] * len(layout.before[1:]), f"{layout.maximum:.2f}"])
+    rows += [build_row(entry.cells, grade) for entry, grade in zip(roster.entries, grades, strict=True) if grade]
     out = StringIO()
-    csv.writer(out, lineterminator="\n").writerows([heading, *rows])
+    csv.writer(out, lineterminator="\n").writerows(rows)
     return out.getvalue()
-
-
-def _prepare_canvas_column(heading: Row, rows: list[Row], title: str, maximum: float) -> tuple[int, float]:
-    """Return the index and the maximum of the assignment's column, which is added unless an earlier upload has."""
-    subheading = next(filter(is_canvas_subheading, rows), None)
-    if subheading is None:
-        subheading = [CANVAS_SUBHEADING, *[""] * (len(heading) - 1)]
-        rows.insert(0, subheading)
-    for column, text in enumerate(heading):
-        if re.fullmatch(rf"{re.escape(title)}( \(\d+\))?", text):  # Canvas appends the assignment's number.
-            return column, _parse_number(subheading[column]) or maximum
-    heading.append(title)
-    for row in rows:
-        row.append(f"{maximum:.2f}" if row is subheading else "")
-    return len(heading) - 1, maximum
 
 
 def _parse_number(text: str) -> float:
     """Return a positive number with a decimal point or comma, and perhaps groups of thousands, or 0 if it is none."""
-    digits = re.sub(r"[.,](?=\d{3}[.,])", "", normalize("NFKC", text)).replace(",", ".")
+    digits = re.sub(r"[.,](?=\d{3}[.,])|\s", "", normalize("NFKC", text)).replace(",", ".")
     try:
         number = float(digits)
     except ValueError:

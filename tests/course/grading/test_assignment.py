@@ -17,16 +17,22 @@ pytestmark = pytest.mark.slow
 
 TASK, QUIZ, OTHER = "failover/bring-back", "failover/one-more", "scores/home"
 MOODLE = (
-    "Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade),Feedback comments\n"
-    'Participant 11,Ann Lee,Submitted,{},10.00,-,"Good,\nthanks"\n'
-    "Participant 12,Bo Kim,No submission,7.50,10.00,-,\n"
+    "Identifier,Full name,Status,Grade,Maximum grade,"
+    "Last modified (submission),Last modified (grade),Feedback comments\n"
+    'Participant 11,Ann Lee,Submitted,7.00,10.00,-,"Friday, 8 January 2027, 9:00 AM","Good,\nthanks"\n'
+    "Participant 12,Bo Kim,No submission,7.50,10.00,-,-,\n"
 )
 GERMAN_MOODLE = (
     "ID,Vollständiger Name,Status,Bewertung,Bestwertung,Zuletzt geändert (Bewertung)\n"
-    'Teilnehmer/in11,Ann Lee,Abgegeben,{},"10,00",-\n'
-    'Teilnehmer/in12,Bo Kim,-,"7,50","10,00",-\n'
+    'Teilnehmer/in11,Ann Lee,Abgegeben,,"{0}",-\n'
+    'Teilnehmer/in12,Bo Kim,-,7,"{0}",-\n'
 )
-CANVAS = 'Student,ID,Section,Quiz (7){}\nPoints Possible,,,5.00{}\n"Lee, Ann",101,A,4.00{}\n"Kim, Bo",102,A,3.00{}\n'
+GERMAN_UPLOAD = "ID,Vollständiger Name,Bewertung,Zuletzt geändert (Bewertung)\nTeilnehmer/in11,Ann Lee,8.33,-\n"
+CANVAS = (
+    "Student,ID,Section,Notes,Quiz (7),{} (8),Current Score\n,,,,,Manual Posting,\n"
+    '    Points Possible,,,,5.00,60.00,(read only)\n"Lee, Ann",101,A,new,4.00,,80\n"Kim, Bo",102,A,,3.00,45.00,74\n'
+)
+CANVAS_UPLOAD = 'Student,ID,Section,{}\nPoints Possible,,,{}\n"Lee, Ann",101,A,{}\n'
 
 
 @pytest.fixture(autouse=True)
@@ -96,34 +102,121 @@ def test_any_exam_number_is_accepted_if_none_is_given() -> None:
 
 
 @pytest.mark.parametrize(
-    ("roster", "upload"),
+    ("roster", "options", "upload"),
     [
-        (MOODLE.format(""), MOODLE.format("8.33")),
-        (GERMAN_MOODLE.format('"7,50"'), GERMAN_MOODLE.format("8.33")),
-        (CANVAS.format(*[""] * 4), CANVAS.format(",hasim lesson 1", ",120.00", ",100.00", ",")),
         (
-            CANVAS.format(",hasim lesson 1 (8)", ",60.00", ",", ",45.00"),
-            CANVAS.format(",hasim lesson 1 (8)", ",60.00", ",50.00", ",45.00"),
+            MOODLE,
+            [],
+            "Identifier,Full name,Grade,Last modified (grade)\n"
+            'Participant 11,Ann Lee,8.33,"Friday, 8 January 2027, 9:00 AM"\n',
         ),
+        (GERMAN_MOODLE.format("10,00"), [], GERMAN_UPLOAD),
+        (GERMAN_MOODLE.format("10"), [], GERMAN_UPLOAD),
+        (CANVAS.format("Week 1"), [], CANVAS_UPLOAD.format("hasim lesson 1", "120.00", "100.00")),
+        (CANVAS.format("Week 1"), ["--assignment", "week 1"], CANVAS_UPLOAD.format("Week 1 (8)", "60.00", "50.00")),
+        (CANVAS.format("Quiz"), ["--assignment", "Quiz (7)"], CANVAS_UPLOAD.format("Quiz (7)", "5.00", "4.17")),
+        (CANVAS.format("hasim lesson 1"), [], CANVAS_UPLOAD.format("hasim lesson 1 (8)", "60.00", "50.00")),
     ],
-    ids=["moodle", "moodle-de", "canvas", "canvas-again"],
+    ids=["moodle", "moodle-de", "moodle-no-decimals", "canvas-new", "canvas-named", "canvas-number", "canvas-again"],
 )
-def test_upload_changes_only_the_grades_of_graded_learners(roster: str, upload: str) -> None:
-    assert grade("--lessons", "1", roster=roster) == 0
+def test_upload_has_only_this_grade_of_the_graded_learners(roster: str, options: list[str], upload: str) -> None:
+    assert grade("--lessons", "1", *options, roster=roster) == 0
     assert Path("grades-upload.csv").read_text("utf-8") == upload
 
 
-def test_upload_needs_an_assignment_and_an_owner_for_every_file(capsys: pytest.CaptureFixture[str]) -> None:
-    assert grade(roster=MOODLE.format("")) == 0
-    assert "name the assignment" in capsys.readouterr().err
-    assert grade("--lessons", "1", roster=MOODLE.format("").replace("10.00", "Pass")) == 0
-    assert "no maximum grade" in capsys.readouterr().err
+@pytest.mark.parametrize(
+    ("name", "roster", "message"),
+    [
+        ("Week 2", CANVAS.format("Week 1"), '"Quiz (7)", "Week 1 (8)"'),
+        ("Current Score", CANVAS.format("Week 1"), "names no assignment"),
+        ("Quiz", CANVAS.format("Quiz"), "names several"),
+        ("Quiz", MOODLE, "Canvas"),
+    ],
+)
+def test_assignment_must_be_one_of_the_export(
+    name: str, roster: str, message: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert grade("--lessons", "1", "--assignment", name, roster=roster) == 64
+    assert message in capsys.readouterr().err
+    assert not Path("grades.csv").exists()
+
+
+def test_next_step_is_printed(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    grade("--lessons", "1", roster=CANVAS.format("Week 1"))
+    assert 'add --assignment with one of: "Quiz (7)", "Week 1 (8)"' in capsys.readouterr().err
+    monkeypatch.setattr(WorkerPool, "grade", lambda pool, text: SessionGrade("", TASK))
+    grade("--lessons", "1", "--replace", roster=MOODLE)
+    errors = capsys.readouterr().err
+    assert 'For a regrade, tick "Allow updating' in errors
+    assert "a grade of 0, so check these learners afterward: Ann Lee\n" in errors
+    assert "Ann Lee,0.00," in Path("grades-upload.csv").read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    ("roster", "arguments", "reason"),
+    [
+        (MOODLE, "-o grades.csv", "add --lessons"),
+        (MOODLE, "--lessons 1", "add -o"),
+        (MOODLE, "--lessons 5 -o grades.csv", "nobody has a total"),
+        (MOODLE.replace("10.00", "Pass"), "--lessons 1 -o grades.csv", "no maximum grade"),
+        (GERMAN_MOODLE.format("10").replace("(Bewertung)", ""), "--lessons 1 -o grades.csv", "lacks a column"),
+        (CANVAS.format("A").replace("60.00", "0.00"), "--lessons 1 --assignment A -o grades.csv", "no maximum grade"),
+        ("Ann Lee\n", "--lessons 1 -o grades.csv", "neither a Moodle"),
+    ],
+)
+def test_missing_upload_has_a_reason(
+    roster: str, arguments: str, reason: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Path("roster.csv").write_text(roster, encoding="utf-8")
+    assert main(["grade", "class", "--roster", "roster.csv", *arguments.split()]) == 0
+    assert reason in capsys.readouterr().err
     assert not Path("grades-upload.csv").exists()
-    assert grade("--lessons", "1", roster=MOODLE.format("")) == 0
+
+
+def test_upload_needs_an_owner_for_every_file() -> None:
+    assert grade("--lessons", "1", roster=MOODLE) == 0
     hand_in("Group A_12_assignsubmission_file", TASK)
-    assert grade("--lessons", "1", roster=MOODLE.format("")) == 2
+    assert grade("--lessons", "1", roster=MOODLE) == 2
     assert [row["total"] for row in read_rows()] == ["100", ""]
     assert not Path("grades-upload.csv").exists()
+
+
+@pytest.mark.parametrize("roster", ["", "Ann Lee\nBo Kim\n"])
+@pytest.mark.parametrize("saving", ["as written", "in Japanese", "by a spreadsheet"])
+def test_second_run_drops_no_grade(roster: str, saving: str, capsys: pytest.CaptureFixture[str]) -> None:
+    grade("--lang", "ja" if saving == "in Japanese" else "en", roster=roster)
+    if saving == "by a spreadsheet":
+        Path("grades.csv").write_text(Path("grades.csv").read_text("utf-8-sig").replace(",", ";"), encoding="utf-16")
+    before = {path: path.read_bytes() for path in Path().glob("grades*/**") if path.is_file()}
+    before |= {path: path.read_bytes() for path in Path().glob("grades.*")}
+    Path("class/Ann Lee").rename("class/Bo Kim")
+    assert grade(roster=roster) == 73
+    assert "blank or missing for: Ann Lee. Pass all the work" in capsys.readouterr().err
+    assert {path: path.read_bytes() for path in before} == before
+    assert grade("--replace", roster=roster) == 0
+    assert [row["learner"] for row in read_rows() if row["total"]] == ["Bo Kim"]
+
+
+def test_second_run_may_add_work_but_not_lose_a_task() -> None:
+    grade()
+    hand_in("Ann Lee", OTHER)
+    assert grade() == 0
+    assert grade("--lessons", "5") == 73
+
+
+def test_late_work_leaves_the_other_pages_in_a_named_folder() -> None:
+    grade("--feedback", "pages", roster="Ann Lee\nBo Kim\n")
+    page = Path("pages/Ann_Lee.html").read_bytes()
+    Path("class/Ann Lee").rename("class/Bo Kim")
+    assert main(["grade", "class", "--roster", "roster.csv", "--feedback", "pages", "-o", "late.csv"]) == 0
+    assert Path("pages/Ann_Lee.html").read_bytes() == page
+    assert TASK in Path("pages/Bo_Kim.html").read_text("utf-8")
+
+
+def test_learners_are_named_without_a_roster(capsys: pytest.CaptureFixture[str]) -> None:
+    hand_in("Bo Kim", TASK)
+    grade()
+    assert "2 learners were taken from the paths: Ann Lee; Bo Kim\n" in capsys.readouterr().err
 
 
 def test_two_users_are_not_merged_into_the_one_on_the_roster() -> None:

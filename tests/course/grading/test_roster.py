@@ -1,5 +1,6 @@
 """Tests for reading a roster, and for finding the owner of a file in it."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -31,6 +32,11 @@ ANN_AND_BO = ["Ann Lee", "Bo Kim"]
         ("Ann Lee,s1\nBo Kim,s2\n", ANN_AND_BO),
         ("Ann,Lee,al@example.org,Student\nBo,Kim,bk@example.org,Student\n", ANN_AND_BO),
         ("Ann Lee,\nBo Kim,s2\n", ANN_AND_BO),
+        ("Ann Lee,alee\nBo Kim,bkim2\n", ANN_AND_BO),
+        ("Ann Lee,#N/A\nBo Kim,1002\n", ANN_AND_BO),
+        ("Ann Lee\nNimi\nBo Kim\n", ["Ann Lee", "Nimi", "Bo Kim"]),
+        ("Last name,First name\nLee,Ann\nSum,Ka Ho\n", ["Lee Ann", "Sum Ka Ho"]),
+        ("Course:,Linux HA\nlogin,name\nalee,Ann Lee\nbkim,Bo Kim\n", ANN_AND_BO),
         ("No.,First name,Last name,Group\n1,Ann,Lee,Red\n2,Bo,Kim,Blue\n", ANN_AND_BO),
         ("Name;Vorname;Matrikelnummer\nMüller;Jürgen;1\n", ["Müller Jürgen"]),
         ("姓,名,学籍番号\n山田,花子,1\n", ["山田 花子"]),
@@ -54,6 +60,28 @@ def test_roster_without_clear_rows_is_rejected(text: str, problem: str) -> None:
         parse_roster(text)
 
 
+@pytest.mark.parametrize(
+    ("text", "row"),
+    [
+        ("Nimi\nAnn Lee\nBo Kim\n", "1 (Nimi)"),
+        ("Nimi,npatel\nBo Kim,bkim2\n", "1 (Nimi, npatel)"),
+        ("Ann Lee,Guest\nBo Kim,1002\n", "1 (Ann Lee, Guest)"),
+        ("Ann,Lee,Guest\nBo,Kim,1002\n", "1 (Ann, Lee, Guest)"),
+        ("Ann Lee,s1\nname,id\nZoe Wu,s3\n", "1 (Ann Lee, s1)"),
+        ("Ann Lee\nBo Kim\nname\nZoe Wu\n", "1 (Ann Lee)"),
+        ("name,id\n\nChan,1001\nSum,1002\n", "4 (Sum, 1002)"),
+    ],
+)
+def test_row_that_may_be_a_learner_is_named(text: str, row: str) -> None:
+    with pytest.raises(ValueError, match=re.escape(f"row {row} may be a learner")):
+        parse_roster(text)
+
+
+def test_rows_without_a_learner_are_named() -> None:
+    description = parse_roster("Linux HA\nname,points\nAnn Lee,1\nTotal,1\n").describe("en")
+    assert description.endswith("; no learner in rows 1 (Linux HA) and 4 (Total, 1)")
+
+
 def test_what_was_read_is_described(tmp_path: Path) -> None:
     path = tmp_path / "roster.csv"
     path.write_bytes("氏名,学生番号,備考\n山田 花子,1,\n佐藤 太郎,2,再履修\n".encode("cp932"))
@@ -70,7 +98,7 @@ def test_workbook_is_read(tmp_path: Path) -> None:
     book = Workbook()
     book.active.append(["Notes on the class"])
     sheet = book.create_sheet("class")
-    for row in (["Linux HA"], [], ["name", "id"], ["NA", 20231236], ["Bo Kim", None]):
+    for row in (["Linux HA"], [], ["name", "id"], ["NA", 20231236], ["Bo Kim", "#N/A"]):
         sheet.append(row)
     book.save(tmp_path / "roster.xlsx")
     entries = read_roster(str(tmp_path / "roster.xlsx")).entries
@@ -82,7 +110,7 @@ def test_workbook_is_read(tmp_path: Path) -> None:
 
 
 CLASS = """\
-Student,ID,SIS Login ID,Group,Week 1 (7)
+Student,ID,SIS Login ID,Section,Week 1 (7)
 "Lee, Ann",101,alee@example.org,team1,103
 "Kim, Bo",102,bkim,team2,102
 "Kim, Bo",103,bkim2,team3,90
@@ -116,7 +144,43 @@ Student,ID,SIS Login ID,Group,Week 1 (7)
         ("team4_20231236_9001_01-failover.ipynb", None),
         ("Group A_102_assignsubmission_file/01-failover.ipynb", None),
         ("101/01-failover.ipynb", None),
+        ("leeann_77_9001_01-failover.ipynb", None),
+        ("team1_102_9001_Ann Lee.ipynb", None),
+        ("Group A_7_assignsubmission_file/Ann Lee.ipynb", None),
+        ("Default group_assignsubmission_file/Ann Lee.ipynb", None),
+        ("Week 2_Team 1_attempt_2027-03-09-08-15-42_Ann Lee.ipynb", None),
+        ("Ann Lee/team1_102_9001_01-failover.ipynb", 0),
+        ("lesson_1_2027_Ann Lee.ipynb", 0),
+        ("HW_1_20231236_attempt_2027-03-09-08-15-42_with Ann Lee.ipynb", 3),
     ],
 )
 def test_owner_is_the_only_learner_whom_the_path_names(path: str, owner: int | None) -> None:
-    assert OwnerIndex(parse_roster(CLASS).entries).find_owner(path.split("/")) == owner
+    assert OwnerIndex(parse_roster(CLASS).entries).find_owners(path.split("/")) == {owner} - {None}
+
+
+WORKSHEET = """\
+Identifier,Full name,Status,Group,Grade
+Participant 11,Ann Lee,Submitted,Ann Lee's team,
+Participant 12,Bo Kim,Submitted,Ann Lee's team,
+Participant 13,Cy Diaz,Submitted,Default group,
+"""
+
+
+@pytest.mark.parametrize(
+    ("folder", "owners"),
+    [
+        ("Ann Lee_11", {0}),
+        ("Ann Lee_77", set()),
+        ("Ann Lees team_13", {0, 1}),
+        ("Default group", {2}),
+        ("Team B_11", set()),
+    ],
+)
+def test_moodle_folder_belongs_to_its_user_or_its_group(folder: str, owners: set[int]) -> None:
+    index = OwnerIndex(parse_roster(WORKSHEET).entries)
+    assert index.find_owners([f"{folder}_assignsubmission_file", "Bo Kim.ipynb"]) == owners
+
+
+def test_student_numbers_are_not_compared_with_user_numbers() -> None:
+    index = OwnerIndex(parse_roster("id,name\nstu101,Ann Lee\nstu102,Bo Kim\n").entries)
+    assert index.find_owners(["Ann Lee_7_assignsubmission_file"]) == {0}
