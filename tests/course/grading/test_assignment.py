@@ -22,6 +22,9 @@ MOODLE = (
     'Participant 11,Ann Lee,Submitted,7.00,10.00,-,"Friday, 8 January 2027, 9:00 AM","Good,\nthanks"\n'
     "Participant 12,Bo Kim,No submission,7.50,10.00,-,-,\n"
 )
+MOODLE_UPLOAD = (
+    'Identifier,Full name,Grade,Last modified (grade)\nParticipant 11,Ann Lee,8.33,"Friday, 8 January 2027, 9:00 AM"\n'
+)
 GERMAN_MOODLE = (
     "ID,Vollständiger Name,Status,Bewertung,Bestwertung,Zuletzt geändert (Bewertung)\n"
     'Teilnehmer/in11,Ann Lee,Abgegeben,,"{0}",-\n'
@@ -104,12 +107,7 @@ def test_any_exam_number_is_accepted_if_none_is_given() -> None:
 @pytest.mark.parametrize(
     ("roster", "options", "upload"),
     [
-        (
-            MOODLE,
-            [],
-            "Identifier,Full name,Grade,Last modified (grade)\n"
-            'Participant 11,Ann Lee,8.33,"Friday, 8 January 2027, 9:00 AM"\n',
-        ),
+        (MOODLE, [], MOODLE_UPLOAD),
         (GERMAN_MOODLE.format("10,00"), [], GERMAN_UPLOAD),
         (GERMAN_MOODLE.format("10"), [], GERMAN_UPLOAD),
         (CANVAS.format("Week 1"), [], CANVAS_UPLOAD.format("hasim lesson 1", "120.00", "100.00")),
