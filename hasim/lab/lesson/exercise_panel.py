@@ -754,8 +754,8 @@ def _render_attempt(attempt: str, lang: str) -> str:
 def serialize_result(result: ExerciseResult) -> dict[str, Any]:
     """Convert a result to the form that is stored in a session file."""
     saved = {"done": result.done, "marks": result.goals, "slip": result.misconception, "hint": result.hint}
-    saved["untested"] = result.untested
-    return saved | {"trial": [dict(entry) for entry in result.trial], "warnings": result.warnings}
+    trial = [dict(entry) for entry in result.trial]
+    return saved | {"trial": trial, "warnings": result.warnings, "untested": result.untested}
 
 
 def parse_result(data: Any) -> ExerciseResult | None:
