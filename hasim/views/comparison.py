@@ -173,6 +173,10 @@ class ComparisonWriter:
         self._misses = describe_misses(
             builder, self._members, (self.before, self.after), self._name_service(self.resource), lang
         )
+        self._opening_misses = self._misses[:1]
+        # With many services down, the explanation has no room for it, and it becomes the first note.
+        if self._misses and count_words(self.describe_facts()[-1], lang) > MAX_SUMMARY_WORDS:
+            self._opening_misses = []
 
     def _choose_preferred(self) -> str:
         """Return the primitive that the question is most likely about.
@@ -218,7 +222,7 @@ class ComparisonWriter:
 
     def list_notes(self) -> list[str]:
         """Return a sentence for each way in which the runs differ in what was done, unless the explanation has it."""
-        return [*self._misses[1:], *_list_notes(self._builder, self._lang)]
+        return [*self._misses[len(self._opening_misses) :], *_list_notes(self._builder, self._lang)]
 
     # The headings
 
@@ -337,7 +341,7 @@ class ComparisonWriter:
             before, after = (self._translate(f"ending.{ending}", risk=self._risk) for ending in (old, new))
             resources = format_list(names, self._lang)
             sentences.append(self._translate(key, count=len(names), resources=resources, before=before, after=after))
-        return opening + self._misses[:1], alike, closing
+        return opening + self._opening_misses, alike, closing
 
     def _join(self, sentences: Sequence[str]) -> str:
         """Join sentences, and keep only their first mention of the risk to data."""

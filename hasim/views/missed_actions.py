@@ -36,6 +36,10 @@ def describe_misses(
             key = f"what_if.missed.{state}"
             text = translate(key, lang, action=name_step(action, actions, lang), node=node, resource=service)
             sentences.append(translate(f"what_if.why.{RUN_NAMES[side]}", lang, text=text))
+    for resource, node in dict.fromkeys(builder.added_kills):
+        name = name_step(HistoryAction(0, "kill", (resource,)), (), lang)
+        text = translate("what_if.missed.kill", lang, action=name, node=node, resource=resource)
+        sentences.append(translate("what_if.why.original", lang, text=text))
     # The number of skipped actions is a fact of its own, but it follows these two.
     is_safer = (after.is_healthy and not before.is_healthy) or after.duplicated < before.duplicated - TOLERANCE_SECONDS
     faults = [action for action in skipped if action.is_fault]

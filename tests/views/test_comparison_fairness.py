@@ -98,6 +98,15 @@ def test_run_that_was_lucky_is_not_simply_better() -> None:
     assert explanation.startswith("With the change, “power off node1” missed web, which did not run on node1.")
 
 
+def test_kill_that_hits_only_in_the_alternative_is_told() -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    session.run("node2", "pkill -9 httpd")
+    session.settle()
+    explanation = session.what_if(migration_threshold=1).explanation
+    assert explanation.startswith("Originally, “kill httpd” hit nothing: httpd did not run on node2.")
+
+
 @pytest.mark.parametrize(
     ("timeout", "words"),
     [(0, "on node1 ends at 1 instead of 0. Originally, the failures"), (20, "expires after 20.5 s instead of 60.5 s.")],

@@ -54,6 +54,8 @@ class AlternativeBuilder[ReplayT: Replay]:
         The user's actions. Simultaneous cuts and repairs count as one.
     skipped : list of SkippedAction
         The actions that were not possible.
+    added_kills : list of (str, str)
+        The primitives, each with its node, that were taken down by a command that had no effect in the original.
     overrides : dict of SettingChange to str
         The first command of the user that would have overridden each change.
     added_nodes : list of str
@@ -89,6 +91,7 @@ class AlternativeBuilder[ReplayT: Replay]:
         self._repeater = repeater = ActionRepeater(original, enforcer)
         self.commands, self.overrides = enforcer.commands, enforcer.overrides
         self.actions, self.skipped, self.joined_sides = repeater.actions, repeater.skipped, repeater.joined_sides
+        self.added_kills = repeater.added_kills
 
     def _check_names(self, change: SettingChange) -> None:
         """Raise UnknownNameError unless the setting and the resource of a change exist."""

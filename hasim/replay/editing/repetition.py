@@ -69,7 +69,7 @@ class AlignedAction(NamedTuple):
 class ActionRepeater:
     """Repeats the actions of a session in its alternative, adapted to that cluster.
 
-    `actions`, `skipped`, and `joined_sides` are those of `AlternativeBuilder`.
+    `actions`, `skipped`, `added_kills`, and `joined_sides` are those of `AlternativeBuilder`.
     """
 
     def __init__(self, original: Replay, enforcer: ChangeEnforcer) -> None:
@@ -77,6 +77,7 @@ class ActionRepeater:
         self.alternative = enforcer.alternative
         self.actions: list[AlignedAction] = []
         self.skipped: list[SkippedAction] = []
+        self.added_kills: list[tuple[str, str]] = []
         self.joined_sides: list[str] = []
         self._enforcer = enforcer
         self._lang = original.lang
@@ -107,6 +108,8 @@ class ActionRepeater:
             if not self._repeat_cleanup(steps):
                 self._repeat_inputs(inputs, before, steps, action)
             self._note_stand_ins(steps, session.history[start:])
+            if not action and not first.input.is_initial and not first.input.is_instant:
+                self.added_kills += _list_victims(session.history[start:])
         except SessionError as error:
             # Undo the partial attempt, and record a wait that remembers the action.
             session.replay.seek(start)
