@@ -92,6 +92,9 @@ def _list_wordings(labels: Sequence[StepLabel], lang: str) -> tuple[Wording, ...
         verb = f"{first.verb} {first.repeats}".strip()
         return tuple(Wording(verb, first.details[:count]) for count in range(len(first.details), -1, -1))
     wordings = [count_texts(map(str, labels), lang)] if len(set(labels)) <= _MAX_LISTED_ACTIONS else []
+    beginnings = [" ".join([label.verb, *label.details[:1]]) for label in labels]
+    if len(set(beginnings)) == 1:  # They differ only in their nodes, as in "start cluster ×2".
+        wordings.append(count_texts(beginnings, lang))
     wordings.append(count_texts((label.verb for label in labels), lang))
     if any(label.verb != first.verb for label in others):
         # Only the actions of the Board have symbols, and they matter more than the commands around them.
