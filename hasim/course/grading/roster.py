@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from hasim.course.grading.file_names import CANVAS, MOODLE
@@ -40,14 +40,15 @@ class RosterEntry:
 class Roster:
     """The learners, and what else is known about their table. `heading` is empty if it has none.
 
-    `system` has exported the table, or is "". `maximums` is the row in which Canvas gives the maximum of each
-    assignment. `omitted` describes the titles and the other rows that name nobody.
+    `system` has exported the table and written `user_column`, or is "". `maximums` is the row in which Canvas gives
+    the maximum of each assignment. `omitted` describes the titles and the other rows that name nobody.
     """
 
     entries: list[RosterEntry]
     heading: Row
     columns: RosterColumns
     system: str
+    user_column: int
     maximums: Row
     omitted: list[str]
     legacy_encoding: str
@@ -96,7 +97,7 @@ def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
     if body and is_footer(*max(body.items())):
         body.popitem()
     columns = find_columns(heading, list(body.values()))
-    system, user_column = _detect_system(heading, list(body.values()), maximums)
+    system, user_column = _detect_system(heading, body.values(), maximums, columns.logins)
     entries = {
         number: entry
         for number, row in body.items()
@@ -105,16 +106,18 @@ def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
     if not entries:
         raise ValueError(_NO_LEARNERS)
     omitted = [format_row(number, row) for number, row in rows.items() if number not in entries]
-    return Roster(_label_namesakes([*entries.values()]), heading, columns, system, maximums, omitted, legacy_encoding)
+    learners = _label_namesakes([*entries.values()])
+    return Roster(learners, heading, columns, system, user_column, maximums, omitted, legacy_encoding)
 
 
-def _detect_system(heading: Row, rows: Sequence[Row], maximums: Row) -> tuple[str, int]:
+def _detect_system(heading: Row, rows: Collection[Row], maximums: Row, logins: Sequence[int]) -> tuple[str, int]:
     """Return the system that has exported a table, or "", and the column of its user numbers."""
     has_canvas_names = {"Student", "LastName"} & {*heading} and {"Section", "SIS Login ID"} & {*heading}
     if "ID" in heading and (maximums or has_canvas_names):
         return CANVAS, heading.index("ID")
-    if heading and has_participant_ids([row[0] for row in rows]):
-        return MOODLE, 0
+    for column in logins:
+        if heading and has_participant_ids([row[column] for row in rows]):
+            return MOODLE, column
     return "", 0
 
 

@@ -16,7 +16,8 @@ _LOGIN = re.compile(r"[a-z][a-z._-]+|\S*[\d@]\S*")
 _DECIMAL_OR_DATE = re.compile(r"\d+[.,:/-][\d.,:/-]+")
 _FULL_NAME = re.compile(r" |\A[\u3040-\u9fff\uac00-\ud7af]{4,}\Z")
 IDENTIFYING_KINDS = ("name", "given", "family", "alias", "login")
-Column = Row = list[str]
+Column = list[str]
+Row = list[str]
 
 
 @dataclass(frozen=True, slots=True)

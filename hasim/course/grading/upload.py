@@ -68,25 +68,32 @@ def find_layout(roster: Roster, assignment: str, maximum: float) -> UploadLayout
     return UploadLayout(identity, assignment, maximum, is_new=True)
 
 
-def _find_moodle_layout(roster: Roster) -> UploadLayout:
-    """Find the columns of a worksheet in any language. The maximum is the same in every row, and follows the grade."""
+def _find_moodle_grades(roster: Roster) -> tuple[int, float]:
+    """Return the column of the grades and their maximum, which is the same in every row and follows the grade."""
     columns = list(zip(*(entry.cells for entry in roster.entries), strict=True))
-    for column in range(len(columns) - 2, 0, -1):
-        maximums = set(map(_parse_number, columns[column + 1]))
-        heading = roster.heading[column]
-        has_grades = heading == "Grade" or all(map(_MOODLE_NUMBER.fullmatch, columns[column]))
-        if has_grades and len(maximums) == 1 and (maximum := maximums.pop()):
-            break
+    if {"Grade", "Maximum grade"} <= {*roster.heading}:
+        pairs = [(roster.heading.index("Grade"), roster.heading.index("Maximum grade"))]
     else:
-        raise NoUploadError("upload.no-maximum")
+        numeric = [index for index, cells in enumerate(columns[:-1]) if all(map(_MOODLE_NUMBER.fullmatch, cells))]
+        pairs = [(index, index + 1) for index in numeric[::-1]]
+    for column, maximum_column in pairs:
+        maximum, *others = set(map(_parse_number, columns[maximum_column]))
+        if maximum and not others:
+            return column, maximum
+    raise NoUploadError("upload.no-maximum")
+
+
+def _find_moodle_layout(roster: Roster) -> UploadLayout:
+    """Find the columns of a worksheet in any language."""
+    column, maximum = _find_moodle_grades(roster)
     # Moodle requires "Last modified (grade)", which follows "Last modified (submission)".
-    times = [index for index, text in enumerate(roster.heading) if index > column and text.endswith((")", "）"))]
+    heading = roster.heading[column]
+    times = [index for index, text in enumerate(roster.heading) if text.endswith((")", "）"))]
     named = [index for index in times if heading.casefold() in roster.heading[index].casefold()]
     if not times:
         raise NoUploadError("upload.no-column")
-    return UploadLayout(
-        [0, *(index for index in roster.columns.name if index)], heading, maximum, (named or times)[-1:]
-    )
+    names = [index for index in roster.columns.name if index < column]  # What follows may be feedback.
+    return UploadLayout(sorted({roster.user_column, *names}), heading, maximum, (named or times)[-1:])
 
 
 def scale_totals(totals: Sequence[float | None], maximum: float, layout: UploadLayout) -> list[str]:

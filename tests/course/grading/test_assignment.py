@@ -110,12 +110,17 @@ def test_any_exam_number_is_accepted_if_none_is_given() -> None:
         (MOODLE, [], MOODLE_UPLOAD),
         (GERMAN_MOODLE.format("10,00"), [], GERMAN_UPLOAD),
         (GERMAN_MOODLE.format("10"), [], GERMAN_UPLOAD),
+        (
+            "Full name,Identifier,Maximum grade,Grade,Last modified (grade)\nAnn Lee,Participant 11,10,,-\n",
+            [],
+            "Full name,Identifier,Grade,Last modified (grade)\nAnn Lee,Participant 11,8.33,-\n",
+        ),
         (CANVAS.format("Week 1"), [], CANVAS_UPLOAD.format("hasim lesson 1", "120.00", "100.00")),
         (CANVAS.format("Week 1"), ["--assignment", "week 1"], CANVAS_UPLOAD.format("Week 1 (8)", "60.00", "50.00")),
         (CANVAS.format("Quiz"), ["--assignment", "Quiz (7)"], CANVAS_UPLOAD.format("Quiz (7)", "5.00", "4.17")),
         (CANVAS.format("hasim lesson 1"), [], CANVAS_UPLOAD.format("hasim lesson 1 (8)", "60.00", "50.00")),
     ],
-    ids=["moodle", "moodle-de", "moodle-no-decimals", "canvas-new", "canvas-named", "canvas-number", "canvas-again"],
+    ids=["moodle", "german", "no-decimals", "reordered", "canvas-new", "canvas-named", "canvas-number", "canvas-again"],
 )
 def test_upload_has_only_this_grade_of_the_graded_learners(roster: str, options: list[str], upload: str) -> None:
     assert grade("--lessons", "1", *options, roster=roster) == 0

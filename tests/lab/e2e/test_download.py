@@ -91,7 +91,7 @@ def download(button: Any, folder: Path) -> Path:
 
 def grade(path: Path) -> list[dict[str, str]]:
     output = path.with_name("grades.csv")
-    assert main(["grade", str(path), "--lang", "en", "-o", str(output)]) == 0
+    assert main(["grade", str(path), "--lang", "en", "--replace", "-o", str(output)]) == 0
     rows = csv.DictReader(output.read_text(encoding="utf-8-sig").splitlines())
     return [{name: row[name] for name in ("learner", *QUIZZES.values(), "remarks")} for row in rows]
 

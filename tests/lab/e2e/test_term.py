@@ -48,7 +48,7 @@ def download_work(page: Any, folder: Path) -> Path:
 def read_row(path: Path, *options: str) -> dict[str, str]:
     """Grade one learner's file, and return the cells that are not empty."""
     output = path.with_name("grades.txt")
-    assert main(["grade", str(path), "--lang", "en", "-o", str(output), *options]) == 0
+    assert main(["grade", str(path), "--lang", "en", "--replace", "-o", str(output), *options]) == 0
     (row,) = csv.DictReader(output.read_text(encoding="utf-8-sig").splitlines())
     return {name: cell for name, cell in row.items() if cell and name != "learner"}
 
