@@ -28,7 +28,7 @@ class FenceLoop(NamedTuple):
 def find_fence_loop(world: World) -> FenceLoop | None:
     """Isolate the last node from the others for a while, and return the first loop that follows, if any."""
     *others, node = world.nodes
-    links = [{"between": [node, other]} for other in others]
+    links: list[dict[str, object]] = [{"between": [node, other]} for other in others]
     if world.network.second is not None:
         links += [{**link, "link": 1} for link in links]
     sandbox = Sandbox(world)

@@ -14,6 +14,7 @@ from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.secrets import MASK, is_secret
 from hasim.core.cib.value_parsing import parse_boolean
+from hasim.core.properties import OLDER_NAMES, has_older_dc
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
@@ -51,7 +52,9 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
     is_legacy = has_legacy_schema(cluster.cib)
     for option in _iter_options(cluster):
         clone = option.owner.in_clone if option.owner else None
-        if not _is_read_by_pacemaker(option, is_legacy=is_legacy):
+        if option.place == "property" and option.name in OLDER_NAMES and has_older_dc(cluster.options.values):
+            yield _build_error(cluster, option, replace(option, name=OLDER_NAMES[option.name]))
+        elif not _is_read_by_pacemaker(option, is_legacy=is_legacy):
             yield from _check_name(cluster, option)
         elif clone and option.name in _RULES["clone"] and option.name not in clone.meta:
             # An option of a clone is set on a resource inside it.

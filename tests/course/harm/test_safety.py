@@ -77,3 +77,9 @@ def test_wait_must_be_longer_than_the_watchdog_timeout(seconds, is_warned):
     result = attempt.check()
     assert result
     assert (translate("harm.watchdog_margin", "en", name="node3") in result.warnings) is is_warned
+
+
+def test_property_name_of_a_later_release_gets_a_warning():
+    result = answer("screens/standby", "crm_attribute -n fencing-timeout -v 90s", "crm node standby node1").check()
+    (warning,) = result.warnings
+    assert "Did you mean stonith-timeout?" in warning
