@@ -74,3 +74,10 @@ def test_ids_are_no_part_of_the_checksum() -> None:
     assert data.pop("ids")
     assert parse_copy(data).record.changes == data["changes"]
     assert NotebookRecord.from_json(data | {"ids": [1]}).ids == {}
+
+
+def test_removed_work_leaves_no_id() -> None:
+    keeper = RecordKeeper()
+    keeper.connect(json.dumps(work(None, (TASK, 1))), ["page"])
+    keeper.remove_work()
+    assert keeper._record.to_json() == NotebookRecord().to_json()
