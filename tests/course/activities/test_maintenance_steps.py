@@ -38,7 +38,7 @@ CASES = {
         [SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE, PREFER, "cibadmin --query > simulate.xml"],
         False,
     ),
-    "simulated-late": ("dry-run", [PREFER, SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE], True),
+    "simulated-late": ("dry-run", [PREFER, SAVE, f"CIB_file=a.xml {CHANGE}", SIMULATE], False),
     "shadow": (
         "dry-run",
         ["crm cib new a", f"CIB_shadow=a {CHANGE}", f"CIB_shadow=a {PREFER}", "CIB_shadow=a crm_simulate -LS", PREFER],

@@ -88,7 +88,7 @@ MISTAKES = {
         cure=(CLEAN_UP,),
     ),
     "no crmsh": Mistake(
-        "crm", "cluster", (" crmsh", ""), (), "cluster", "Install crmsh", ("@all apt-get install -y crmsh",)
+        "crm", "cluster", (" crmsh", ""), (), "cluster", "need pacemaker, crmsh", ("@all apt-get install -y crmsh",)
     ),
     "no fence agents": Mistake(
         "pcs",
@@ -96,11 +96,17 @@ MISTAKES = {
         (" fence-agents-all", ""),
         (),
         "cluster",
-        "Install pcs and fence-agents",
+        "and fence-agents-all",
         ("@all dnf install -y --enablerepo=highavailability fence-agents-all",),
     ),
     "not enabled": Mistake(
-        "pcs", "cluster", (" --start --enable", " --start"), (), "cluster", "Enable", ("pcs cluster enable --all",)
+        "pcs",
+        "cluster",
+        (" --start --enable", " --start"),
+        (),
+        "cluster",
+        "only the enabled services",
+        ("pcs cluster enable --all",),
     ),
     "fencing off as in lesson 3": Mistake(
         "crm",
@@ -124,7 +130,7 @@ MISTAKES = {
         ("password=apc", "password=acp"),
         (),
         "fencing",
-        "device's settings",
+        "password must match",
         ("pcs stonith update switch password=apc", CLEAN_UP),
     ),
     "random delay": Mistake("crm", "fencing", ('pcmk_delay_base="node1:10s;node2:0s"', "pcmk_delay_max=15")),
