@@ -30,7 +30,15 @@ from hasim.replay.log.board_actions import (
     is_placed,
     list_kill_targets,
 )
-from hasim.replay.log.inputs import CALL_KEY, CLUSTER_KEY, DEFAULTS_KEY, JOINED_KEY, PAUSE_KEY
+from hasim.replay.log.inputs import (
+    CALL_KEY,
+    CLUSTER_KEY,
+    DEFAULTS_KEY,
+    INSTANT_KEY,
+    JOINED_KEY,
+    PAUSE_KEY,
+    PREINSTALLED_KEY,
+)
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.shell.command_secrets import mask_command
@@ -201,7 +209,8 @@ class ConfigEditor:
         """
         session = self._session
         for node, command in list_agent_installations(session.world, cib):
-            result = self._record({"at": node, "run": command}).result
+            timing = {PREINSTALLED_KEY: True} if self.metadata.get(INSTANT_KEY) else {}
+            result = self._record({"at": node, "run": command, **timing}).result
             if node in dict(list_agent_installations(session.world, cib)):  # An installer can succeed at nothing.
                 session.replay.seek(len(session.history) - 1)
                 if find_viewpoint(session.world, node):

@@ -70,6 +70,7 @@ LIFETIME_END: Final = "constraint.ended"
 """The kind of the trigger for a location constraint whose time is over."""
 _LATE_TRIGGERS: Final[tuple[EffectKind, ...]] = ("expired", "fenced.confirmed")
 """The triggers that are recorded after the transition that finds them or waits for them."""
+_CLEANUPS: Final = frozenset({"cleanup", "cleanup.count"})
 _ONE_COMMAND_MS: Final = 1000
 """The time within which the records of one command appear on all nodes."""
 _OUTCOME_KINDS: Final[dict[str, OutcomeKind]] = {"stop": "stopped", "promote": "promoted", "demote": "demoted"}
@@ -675,10 +676,7 @@ class _EpisodeBuilder:
         previous = current.triggers[-1] if current.triggers else None
         if previous and trigger.time - previous.time > _ONE_COMMAND_MS:
             previous = None
-        if previous and {previous.kind, trigger.kind} == {
-            "cleanup",
-            "cleanup.count",
-        }:  # The history has the count.
+        if previous and {previous.kind, trigger.kind} == _CLEANUPS:  # The history has the count.
             previous, trigger = replace(previous, kind="cleanup"), replace(trigger, kind="cleanup")
         if previous is None or previous.kind != trigger.kind:
             self._add_trigger(trigger, trigger.time)

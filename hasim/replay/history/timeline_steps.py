@@ -9,7 +9,8 @@ from math import inf
 from operator import attrgetter
 from typing import Final, NamedTuple
 
-from hasim.replay.history.actions import HistoryAction, name_program
+from hasim.replay.history.actions import HistoryAction
+from hasim.replay.history.command_names import name_program
 from hasim.replay.history.episodes import LIFETIME_END, Episode
 from hasim.replay.history.kinds import EffectKind
 from hasim.replay.log.inputs import NEXT_EVENT_KEY, SKIPPED_KEY, RunAction, WaitAction

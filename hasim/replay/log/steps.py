@@ -11,6 +11,7 @@ from hasim.core.errors import SessionError
 from hasim.i18n.display import truncate
 from hasim.replay.log.board_actions import resolve_input
 from hasim.replay.log.inputs import (
+    PREINSTALLED_KEY,
     FaultAction,
     RunAction,
     SessionInput,
@@ -230,6 +231,7 @@ class _SnapshotWorld(Simulation):
 def apply_input(sim: Simulation, session_input: SessionInput) -> tuple[CommandResult, bool]:
     """Apply an input in place; return its result and whether the cluster settled in time."""
     sim.has_latency = not session_input.is_instant
+    sim.installs_at_once = session_input.metadata.get(PREINSTALLED_KEY) is True
     match session_input.action:
         case RunAction(node, line, typed):
             tty = None if typed is None else Tty(typed)

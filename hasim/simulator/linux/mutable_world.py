@@ -27,6 +27,8 @@ class MutableWorld(EventLoop):
     """Whether logs are written. They do not affect the simulation, so bulk runs can disable them."""
     has_latency = True
     """Whether programs take time to start and to exit."""
+    installs_at_once = False
+    """Whether installing a package takes no time."""
 
     def __init__(self, world: World) -> None:
         super().__init__(world.time, world.number, world.agenda, world.dormant)

@@ -206,7 +206,7 @@ def confirm(context: MachineContext, prompt: str, *, default: bool) -> bool:
 def install_packages(context: MachineContext, packages: Sequence[Package]) -> None:
     """Install packages, then enable and start their services as the real install scripts would."""
     for package in packages:
-        if context.sim.has_latency:
+        if not context.sim.installs_at_once:
             context.wait(_SECONDS_PER_PACKAGE)
         context.sim.machines[context.node] = manager.add_package(context.machine, package, context.now)
     systemd.reload(context.sim, context.node)
