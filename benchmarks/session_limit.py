@@ -2,7 +2,7 @@
 
 python benchmarks/session_limit.py [INPUTS]
 
-The session has 8 nodes and 50 resources, and one node goes into standby and back. The default takes several minutes.
+It has 8 nodes and 50 resources, and one node goes into standby and back. The default takes over ten minutes.
 """
 
 import resource
