@@ -40,7 +40,7 @@ def attempt(name: str, command: str) -> tuple[Session, int]:
 STEP_MISTAKES = [
     ("installation/stop", "pcs cluster stop", "neither node"),
     ("installation/firewall", "firewall-cmd --add-service=high-availability", "saved"),
-    ("installation/firewall", "firewall-cmd --permanent --add-service=high-availability", "in effect"),
+    ("installation/firewall", "firewall-cmd --permanent --add-service=high-availability", "running firewall"),
     ("installation/boot", "pcs cluster start --all; pcs cluster enable; reboot", "at boot"),
     ("installation/same-key", "scp node1:/etc/corosync/authkey /etc/corosync", "online"),
     ("project/fencing", DEVICE.replace("password=apc", "password=abc"), "log in"),
