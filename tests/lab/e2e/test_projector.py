@@ -108,7 +108,7 @@ cluster = Cluster(["db-prod-01", "db-prod-02", "db-prod-03"])
 for name in ("postgresql-primary", "fs_pgdata_volume", "vip_webfront"):
     cluster.add_resource(name, migration_threshold=3)
 cluster.add_group("grp_database", ["fs_pgdata_volume", "postgresql-primary"])
-cluster.move("grp_database", "db-prod-02")
+cluster.move("grp_database", "db-prod-03")
 cluster.kill("postgresql-primary")
 board = Board(cluster)
 board.large = True
