@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from hasim.course.grading.autosaves import SESSION_SUFFIX
@@ -45,35 +45,35 @@ class LayoutReader:
         self._finish_class()
         return [self._submissions[name] for name in sorted(self._submissions)]
 
+    @contextmanager
+    def _open(self, path: Path) -> Iterator[Entry]:
+        """Yield the entry for a path. An archive is opened, unless Moodle or Canvas has named it after a learner."""
+        if get_file_kind(path.name) == ARCHIVE_SUFFIX and path.is_file() and not match_lms_name(path.name):
+            with open_archive(path, self._lang) as archive:
+                yield ArchiveEntry.from_archive(archive, path)
+        else:
+            yield DiskEntry(path, self._excluded)
+
     def _is_download(self, path: Path) -> bool:
         """Return whether Moodle or Canvas has named the entries of a folder or archive."""
         if path.is_symlink() or match_lms_name(path.name):
             return False
-        with suppress(OSError):
-            if path.is_dir():
-                return _has_lms_names(DiskEntry(path, self._excluded))
-            if get_file_kind(path.name) == ARCHIVE_SUFFIX and path.is_file():
-                with open_archive(path, self._lang) as archive:
-                    return _has_lms_names(ArchiveEntry.from_archive(archive, path))
+        with suppress(OSError), self._open(path) as root:
+            return _has_lms_names(_list_candidates(_find_class_folder(root)[-1]))
         return False
 
     def _read_class(self, path: Path, *, is_only: bool) -> None:
         """Read a class folder, a class archive, or what turns out to be the work of one learner."""
-        is_archive = get_file_kind(path.name) == ARCHIVE_SUFFIX and path.is_file()
-        if is_archive and not match_lms_name(path.name):
-            with open_archive(path, self._lang) as archive:
-                root = ArchiveEntry.from_archive(archive, path)
+        with self._open(path) as root:
+            if isinstance(root, ArchiveEntry):
                 names = {child.path.name for child in _list_candidates(root)} - {path.name}
-                if names and all(map(is_own_name, names)):
-                    root.read(self._get_reader(path.name))
-                else:
-                    self._read_class_folder(root)
-            return
-        entry = DiskEntry(path, self._excluded)
-        if path.is_dir() and (is_only or not _has_own_names(entry)):
-            self._read_class_folder(entry)
-        else:
-            self._read_learner(path.name, entry)
+                is_class = not names or not all(map(is_own_name, names))
+            else:
+                is_class = path.is_dir() and (is_only or not _has_own_names(root))
+            if is_class:
+                self._read_class_folder(root)
+            else:
+                self._read_learner(path.name, root)
 
     def _read_class_folder(self, root: Entry) -> None:
         *wrappers, folder = _find_class_folder(root)
@@ -83,10 +83,7 @@ class LayoutReader:
         candidates = _list_candidates(folder)
         for entry in candidates:
             self._read_learner(entry.path.name, entry, may_be_class=len(candidates) == 1)
-        if len(candidates) == 1:
-            if not _has_only_sessions(candidates[0]):
-                self._report_unclear_folder(candidates[0], [candidates[0].path.name])
-        elif wrappers:
+        if wrappers:
             self._report_unclear_folder(folder, [entry.path.name for entry in candidates])
 
     def _report_unclear_folder(self, folder: Entry, learners: Sequence[str]) -> None:
@@ -94,9 +91,8 @@ class LayoutReader:
         if not folder.is_folder or match_lms_name(folder.path.name):
             return
         parts = _list_candidates(folder)
-        names = {remove_suffixes(part.path.name) for part in parts}
-        is_settled = _has_own_names(folder) or any(match_lms_name(part.path.name) for part in parts)
-        if len(names) > 1 and not is_settled and _have_separate_work(parts):
+        is_settled = _has_own_names(folder) or _has_lms_names(parts)
+        if _have_several_names(parts) and not is_settled and _have_separate_work(parts):
             for name in learners:
                 self._get_reader(name).report(folder.path.name, "grade.unclear-folder")
 
@@ -161,13 +157,14 @@ def _find_class_folder(root: Entry) -> list[Entry]:
     chain = [root]
     while len(chain) < MAX_DEPTH:
         candidates = _list_candidates(chain[-1])
-        names = [entry.path.name for entry in candidates]
         if len(chain) > 1 and _has_own_names(chain[-1]):
             return chain[:-1]  # hasim's own files are in a learner's folder.
-        if len(set(map(remove_suffixes, names))) > 1 or any(map(match_lms_name, names)):
+        if _has_lms_names(candidates):
+            return chain
+        if _have_several_names(candidates):
             # The only subfolder of a class folder may be its only learner.
             is_subfolder = len(chain) == 2 and isinstance(root, DiskEntry)
-            return [root] if is_subfolder and _fits_one_learner(candidates) else chain
+            return [root] if is_subfolder and _has_only_sessions(chain[-1]) else chain
         if len(candidates) != 1 or not candidates[0].is_folder:
             break
         chain.append(candidates[0])
@@ -176,30 +173,20 @@ def _find_class_folder(root: Entry) -> list[Entry]:
     return chain[:2] if is_wrapped and _list_candidates(chain[1]) else [root]
 
 
-def _fits_one_learner(entries: Sequence[Entry]) -> bool:
-    """Return whether at most one entry is a folder, and no two have the same exercise, except for session files."""
-    if sum(entry.is_folder for entry in entries) > 1 or any(match_lms_name(entry.path.name) for entry in entries):
-        return False
-    return _are_disjoint([_list_exercises(entry) for entry in entries if not _is_session(entry)])
-
-
-def _is_session(entry: Entry) -> bool:
-    return get_file_kind(entry.path.name) == SESSION_SUFFIX
-
-
-def _are_disjoint(sets: Sequence[set[str]]) -> bool:
-    return sum(map(len, sets)) == len({name for names in sets for name in names})
+def _have_several_names(entries: Sequence[Entry]) -> bool:
+    """Return whether the names differ in more than their suffixes, unlike "ann" and "ann.ipynb"."""
+    return len({remove_suffixes(entry.path.name) for entry in entries}) > 1
 
 
 def _has_only_sessions(folder: Entry) -> bool:
     """Return whether a folder has only session files. Each holds one task, so one learner must hand in several."""
-    return all(map(_is_session, _list_candidates(folder)))
+    return all(get_file_kind(entry.path.name) == SESSION_SUFFIX for entry in _list_candidates(folder))
 
 
 def _have_separate_work(entries: Sequence[Entry]) -> bool:
     """Return whether several entries have work, and no two have the same exercise."""
     work = [exercises for entry in entries if (exercises := _list_exercises(entry))]
-    return len(work) > 1 and _are_disjoint(work)
+    return len(work) > 1 and sum(map(len, work)) == len(set.union(*work))
 
 
 def _list_exercises(entry: Entry) -> set[str]:
@@ -208,8 +195,8 @@ def _list_exercises(entry: Entry) -> set[str]:
     return {name for session in reader.finish().sessions if (name := read_exercise_name(session.text))}
 
 
-def _has_lms_names(root: Entry) -> bool:
-    return any(match_lms_name(entry.path.name) for entry in _list_candidates(_find_class_folder(root)[-1]))
+def _has_lms_names(entries: Sequence[Entry]) -> bool:
+    return any(match_lms_name(entry.path.name) for entry in entries)
 
 
 def _has_own_names(folder: Entry) -> bool:
