@@ -19,6 +19,8 @@ MAX_TITLE_ROWS = 30
 _FOOTERS = ("total", "sum", "合計", "計")
 _ALSO_NAMES = ("nimi", "last", "sum", "計")
 """The headings and footers that are also people's names."""
+_WORD_FOR_NAME = re.compile(r"\bname\b|氏名|名前|者名", re.IGNORECASE)
+"""Matches a heading that is as long as a person's name, such as "Your name"."""
 _CODE, _FULL_NAME, _WORD = "code", "full name", "word"
 _HEADING_ADVICE = 'start the file with a heading that has a column "name"'
 NumberedRows = Mapping[int, Row]
@@ -57,11 +59,13 @@ def _find_unknown_heading(rows: NumberedRows) -> int:
     misfits, short_names, has_name = set(), set(), False
     for cell, column in zip(rows[number], _list_shapes(rows, number), strict=True):
         shape = _classify_cell(cell)
-        has_name |= shape == _FULL_NAME and shape in column
-        if cell.casefold() in _ALSO_NAMES or (column == {_CODE} and shape in (_WORD, _FULL_NAME)):
+        has_heading_word = cell.casefold() in _ALSO_NAMES or _WORD_FOR_NAME.search(cell)
+        if has_heading_word or (column == {_CODE} and shape in (_WORD, _FULL_NAME)):
             misfits.add(cell)
         elif column == {_FULL_NAME} and shape == _WORD:
             short_names.add(cell)
+        else:
+            has_name |= shape == _FULL_NAME and shape in column
     logins = set(filter(str.islower, misfits | short_names))  # A login needs no digits.
     if not misfits or (has_name and misfits <= logins):
         return 0

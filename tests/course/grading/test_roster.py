@@ -42,6 +42,9 @@ ANN_AND_BO = ["Ann Lee", "Bo Kim"]
         ("姓,名,学籍番号\n山田,花子,1\n", ["山田 花子"]),
         ("Kurssi 2027\nEtunimi,Sukunimi,Numero\nAnn,Lee,501\nBo,Kim,502\n", ANN_AND_BO),
         ("Ryhmä,Opiskelija,Numero\nAamu,Ann Lee,501\nAamu,Bo Kim,502\n", ANN_AND_BO),
+        ("Timestamp,Your name\n2027/01/08 10:00,Ann Lee\n2027/01/08 10:01,Bo Kim\n", ANN_AND_BO),
+        ("Name of student,Work email\nAnn Lee,al@example.org\nBo Kim,bk@example.org\n", ANN_AND_BO),
+        ("社員番号,社員氏名\n1001,山田 花子\n1002,佐藤 太郎\n", ["山田 花子", "佐藤 太郎"]),
         ("Name,Student ID\nWei Wang,s1\nWei Wang,s2\n", ["Wei Wang (s1)", "Wei Wang (s2)"]),
         ('Student,ID,Section\n,,\n    Points Possible,,\n"Lee, Ann",11,A\n', ["Lee, Ann"]),
         ("Identifier,Status\nParticipant 11,Submitted\nParticipant 12,None\n", ["Participant 11", "Participant 12"]),
@@ -65,6 +68,7 @@ def test_roster_without_clear_rows_is_rejected(text: str, problem: str) -> None:
     [
         ("Nimi\nAnn Lee\nBo Kim\n", "1 (Nimi)"),
         ("Nimi,npatel\nBo Kim,bkim2\n", "1 (Nimi, npatel)"),
+        ("Ann Name,s1\nBo Kim,s2\n", "1 (Ann Name, s1)"),
         ("Ann Lee,Guest\nBo Kim,1002\n", "1 (Ann Lee, Guest)"),
         ("Ann,Lee,Guest\nBo,Kim,1002\n", "1 (Ann, Lee, Guest)"),
         ("Ann Lee,s1\nname,id\nZoe Wu,s3\n", "1 (Ann Lee, s1)"),
