@@ -532,9 +532,10 @@ class ConditionChecker:
     def check_unchanged(self, names: str | list[str], /) -> Iterator[ConditionResult]:
         """Check that parts of the configuration are as they were at the start. Each name is an ID, or "all"."""
         initial = get_current_cib(self._session.replay.initial_world)
-        if initial is None:
+        current = get_current_cib(self._session.world)  # Stopping every node does not change the configuration.
+        if initial is None or current is None:
             raise NoClusterError
-        changes = list_changed_ids(initial, queries.get_cib(self._session))
+        changes = list_changed_ids(initial, current)
         changed = [name for name in changes if names == "all" or name in list_items(names)]
         yield self._report(not changed, "changed" if changed else "unchanged", names=format_list(changed, self._lang))
 

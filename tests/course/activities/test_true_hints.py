@@ -134,12 +134,11 @@ def test_command_counts_by_what_ran(line: str, counts: bool) -> None:
     [
         ("links/told", "74f5ea35", "root-only"),
         ("incidents/database-without-standby", "63c8fd07", "as-root"),
-        ("own/sign", "", "crossed"),
+        ("own/sign", "113494cc", "crossed"),
     ],
 )
 def test_attempt_from_before_a_stricter_simulator_keeps_its_points(name: str, revision: str, mistake: str) -> None:
-    *earlier, _ = revisions = find_revisions(name)
-    old = build_task(name, revisions[revision or earlier[-1]], 1)
+    old = build_task(name, find_revisions(name)[revision], 1)
     current = load_task(name, 1)
     answer = current.exercise.variant["wrong"][mistake]
     assert not play(current, answer).check()
