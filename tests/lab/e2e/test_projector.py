@@ -31,7 +31,9 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
     cut.push(...all(".hasim-node-name, .hasim-resource-id").filter((each) => each.scrollWidth > each.clientWidth));
-    cut.push(...all(".hasim-caption, .hasim-node-body, .hasim-node-footer, .hasim-inactive, .hasim-plot").filter(
+    // A busy plot may still have the image for its previous size.
+    const boxes = ".hasim-caption, .hasim-node-body, .hasim-node-footer, .hasim-inactive, .hasim-plot[aria-busy=false]";
+    cut.push(...all(boxes).filter(
       (each) => getComputedStyle(each).overflowY !== "visible" && each.scrollHeight > each.clientHeight + 2));
     const texts = document.createTreeWalker(board, NodeFilter.SHOW_TEXT);
     while (texts.nextNode()) {
