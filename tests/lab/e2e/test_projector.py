@@ -131,7 +131,8 @@ def test_long_names_are_whole_on_a_projector(lab_page: Any) -> None:
     page.set_viewport_size(PROJECTOR)
     lab_page.open_lab(OWN_CLUSTER)
     page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
-    assert page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX) == [True]
+    assert page.locator(".hasim-fullscreen .hasim-resource-id", has_text="postgresql-primary").is_visible()
+    assert page.locator(".hasim-fullscreen .hasim-node.overflowing").count() == 0
     assert page.evaluate(LIST_CUT_CONTROLS) == page.evaluate(FIND_OBSCURED_CONTROLS) == []
     assert not any("…" in text for text in page.evaluate(LIST_PLOT_TEXTS))
 

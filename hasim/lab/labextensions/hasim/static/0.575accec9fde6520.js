@@ -693,6 +693,8 @@
 .hasim-large.hasim-controls > .hasim-toolbar { z-index: 1; margin: 0 4.4em 0 19.5em; padding: 0; }
 .hasim-large.hasim-controls > .hasim-toolbar > * { margin: 2px; }
 @media (width >= 1240px) {
+  /* In Japanese, the lecture's navigation is narrower and the toolbar is wider. */
+  .hasim-large.hasim-controls.hasim-scripted:has(.hasim-cluster-view:lang(ja)) > .hasim-toolbar { margin-left: 16em; }
   .hasim-large.hasim-controls:not(.hasim-scripted) > .hasim-toolbar { margin-left: 8em; }
   .hasim-large.hasim-controls:not(.hasim-scripted):has(.hasim-lecture-panel) > .hasim-toolbar { margin-left: 14em; }
 }
