@@ -95,6 +95,7 @@ TOOLS = {
         f"attrd_updater -n '{COUNT}' -U 2",
         f"crm_attribute -t status -N node1 -n '{COUNT}' -v 2",
     ],
+    "report-failure": ["crm_resource --fail -r httpd -N node1", "crm_resource -F -r httpd -N node1"],
     "move": [
         "crm resource move web node2",
         "crm resource migrate web node2",
@@ -124,6 +125,7 @@ CAUSES = {
     "set-failcount": "set",
     "kill": "failure",
     "manual-stop": "failure",
+    "report-failure": "failure",
 }
 WAYS = [(verb, line) for verb, lines in TOOLS.items() for line in lines]
 

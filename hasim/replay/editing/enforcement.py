@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from hasim.core.cib import Cib
 from hasim.core.cib.edits.nvpairs import find_pairs
-from hasim.core.errors import VerbError
+from hasim.core.errors import SessionError, VerbError
 from hasim.core.settings import get_settings
 from hasim.i18n import translate
 from hasim.replay.editing.config_editor import ConfigEditor, MissingAgentError
@@ -84,9 +84,11 @@ class ChangeEnforcer:
             values = read_setting(self.alternative.world, change.name, change.resource).values()
             is_missing = not is_configured and any(value != change.value for value in values)
             if not in_force_for or is_missing:
-                key = "what_if.no_resource" if self.alternative.cib() and not values else "session.cluster_down"
                 self._check_not_refused(change)
-                raise build_setting_error(change.name, translate(key, self._lang), self._lang)
+                if self.alternative.cib() and not values:
+                    raise build_setting_error(change.name, translate("what_if.no_resource", self._lang), self._lang)
+                label = translate(f"setting.name.{change.name}", self._lang)
+                raise SessionError(translate("what_if.no_cluster", self._lang, setting=label))
 
     def check_in_force(self) -> None:
         """Raise SessionError if the cluster has refused a setting so far. A fault would then not test it."""

@@ -44,7 +44,11 @@ _MACHINE_CATEGORIES: Final[tuple[EffectCategory, ...]] = (
 _MAX_VICTIMS: Final = 3
 _MAX_COMMAND_CHARACTERS: Final = 20
 """The length above which a label omits the second word of a subcommand."""
-_HISTORY_OPTIONS: Final = {"cleanup": {"--cleanup", "-C"}, "refresh": {"--refresh", "-R", "--reprobe", "-P"}}
+_HISTORY_OPTIONS: Final = {
+    "cleanup": {"--cleanup", "-C"},
+    "refresh": {"--refresh", "-R", "--reprobe", "-P"},
+    "report-failure": {"--fail", "-F"},
+}
 """The options of crm_resource that ask for each verb."""
 _CLUSTER_UNITS: Final = frozenset({"cluster", "corosync", "pacemaker"})
 _MAINTENANCE_VERBS: Final[dict[EffectKind, str]] = {
@@ -247,7 +251,7 @@ def _name_node_loss(events: Sequence[EventRecord]) -> Sequence[str]:
 
 
 def _name_history_change(before: World, program: ProgramRun, events: Sequence[EventRecord]) -> Sequence[str]:
-    """Return the verb and targets of a cleanup, a refresh, or a fail count that was set by hand, or ()."""
+    """Return the verb and targets of a cleanup, a refresh, or a failure or fail count entered by hand, or ()."""
     counts = [each for each in events if isinstance(each, records.FailCountRecord) and each.cause in ("cleanup", "set")]
     operands = _list_operands(before, program)
     if program.name == "crm_resource":  # It is the same request, even if there was nothing to clear.

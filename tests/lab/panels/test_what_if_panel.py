@@ -218,7 +218,7 @@ def test_inapplicable_setting_gives_the_reason() -> None:
     assert "node_count" not in dict(panel.setting.options).values()
     choose(panel, "fencing", "on")
     request(panel)
-    assert "not running on any node" in request(panel)["text"]
+    assert request(panel)["text"] == "“Fencing” cannot be tried until the cluster is running."
     assert panel.adopt.disabled
 
 

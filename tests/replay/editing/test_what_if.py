@@ -295,7 +295,7 @@ def test_node_count_is_offered_only_if_it_applies(path: Path) -> None:
     ("scenario", "settings", "message"),
     [
         ("bare", {"node_count": 3}, "installed by hand"),
-        ("bare", {"fencing": True}, "not running on any node"),
+        ("bare", {"fencing": True}, "^“Fencing” cannot be tried until the cluster is running.$"),
         ("two-servers", {"stickiness": 1}, "no resource"),
         ("two-servers", {"node_count": 0}, "1 to 16 nodes"),
         ("two-servers", {"nodes_count": 3}, "Did you mean 'node_count'"),
