@@ -283,12 +283,14 @@ class ComparisonWriter:
         def fits(*sentences: str) -> bool:
             return count_words(join_sentences(sentences, self._lang), self._lang) <= MAX_SUMMARY_WORDS
 
-        def rank(finding: _Finding) -> tuple[bool, bool, bool]:
+        def rank(finding: _Finding) -> tuple[bool, ...]:
             # A shortened reason can lose the very clause that holds in only one run.
             full = finding.reason.full
             wordings = self._list_wordings(finding._replace(reason=reasons.Reason(full)))
             is_about_change = self._is_about_change(finding.reason)
-            return is_about_change, bool(full), is_about_change and any(fits(leads[-1], text) for text in wordings)
+            is_whole = is_about_change and any(fits(leads[-1], text) for text in wordings)
+            # How the runs start out may have had no effect on what followed.
+            return is_about_change, bool(full), is_whole, is_about_change and finding.step != ""
 
         events = []
         if quorum_advice:
@@ -412,7 +414,11 @@ class ComparisonWriter:
             return self._translate("same.since")
         if self.before.fenced != self.after.fenced or any(map(self._has_other_result, self._list_primitives())):
             return self._translate("same.services")
-        return self._translate("same.by_chance" if self._is_chance() else "same")
+        if self._is_chance():
+            return self._translate("same.by_chance")
+        # The headings show a difference that is too small to count.
+        before, after = (format_duration(each.downtime, self._lang) for each in (self.before, self.after))
+        return self._translate("same" if before == after else "same.nearly")
 
     def _list_primitives(self) -> set[str]:
         """Return the primitives of both runs, except a fence device that only one has."""

@@ -249,7 +249,7 @@ def describe_setting(
             return join_sentences([text + translate("sentence.end", lang), reason.full], lang)
         case "stickiness" | "preferred_node" if resource not in timeline.cloned:
             return _describe_placement_setting(session, timeline, change, resource, lang)
-        case "fencing" if not timeline.fencings:
+        case "fencing" if not timeline.fencings and not _has_lost_node(timeline):
             return translate("what_if.why.not_fenced", lang)
         case name if name in FAILURE_SETTINGS and not counts:  # Nothing failed, so the setting never applied.
             return _describe_unmonitored(timeline, concerned, lang) or _describe_no_failure(timeline, change, lang)
@@ -266,11 +266,15 @@ def _describe_no_failure(timeline: Timeline, change: SettingChange, lang: str) -
     """Say that no failure was detected and, if a node was lost, that this is none."""
     if change.resource:
         return translate("what_if.why.no_failure.resource", lang, resource=change.resource)
+    return translate("what_if.why.no_failure.lost" if _has_lost_node(timeline) else "what_if.why.no_failure", lang)
+
+
+def _has_lost_node(timeline: Timeline) -> bool:
+    """Return whether a fault has taken a node away from the others."""
     # Nodes also come and go while the cluster is being set up.
     since = min((action.time for action in timeline.actions if action.is_fault), default=inf)
     is_lost = any(row.state in _UNPLANNED_STATES and row.start >= since for row in timeline.node_states)
-    is_lost = is_lost or (since < inf and bool(list_inquorate(timeline)))
-    return translate("what_if.why.no_failure.lost" if is_lost else "what_if.why.no_failure", lang)
+    return is_lost or (since < inf and bool(list_inquorate(timeline)))
 
 
 def _describe_unmonitored(timeline: Timeline, primitives: Collection[str], lang: str) -> str:

@@ -53,7 +53,7 @@ def test_text_is_short_and_agrees_with_placement_and_downtime(seed: int) -> None
     text, sessions = comparison.explanation, (comparison.original, comparison.alternative)
     before, after = map(measure, sessions)
     differing = {name for name in before if not agree({name: before[name]}, after)}
-    if "No difference" in text:
+    if "No difference" in text or "Same final placement" in text:
         assert not differing, text
         assert [each.node for each in sessions[0].replay.timeline().fencings] == [
             each.node for each in sessions[1].replay.timeline().fencings

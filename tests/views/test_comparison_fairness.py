@@ -90,6 +90,33 @@ def test_cut_link_to_a_node_that_is_off_comes_first() -> None:
     assert "takeover without fencing" in explanation
 
 
+def test_gain_without_fencing_is_not_put_down_to_the_setup() -> None:
+    explanation = play_demo("17").what_if(fencing=False).explanation
+    assert "Originally, the recovery waits 10 s for fencing" in explanation
+
+
+@pytest.mark.parametrize("is_lost", [False, True])
+def test_fencing_is_said_to_be_unneeded_only_if_no_node_was_lost(is_lost: bool) -> None:
+    session = Session("tutorial")
+    session.kill("httpd")
+    if is_lost:
+        split(session).heal()
+    session.run("node1", "crm_attribute --name stonith-enabled --update true")
+    explanation = session.what_if(fencing=False).explanation
+    assert explanation.startswith("No difference")
+    assert ("Fencing is used when a node is lost" in explanation) != is_lost
+
+
+@pytest.mark.parametrize(
+    ("lang", "sentence"), [("en", "and nearly the same downtime."), ("ja", "停止時間もほぼ同じです。")]
+)
+def test_downtimes_that_the_headings_tell_apart_are_not_called_equal(lang: str, sentence: str) -> None:
+    session = Session("tutorial", lang=lang)
+    session.kill("httpd")
+    session.stop("web")
+    assert sentence in session.what_if(migration_threshold=1).explanation
+
+
 def test_run_that_was_lucky_is_not_simply_better() -> None:
     session = Session("tutorial")
     session.kill("httpd")
