@@ -269,7 +269,7 @@ class ComparisonWriter:
     def explain(self, quorum_advice: Sequence[str] = ()) -> str:
         """Return the facts and the fullest reason that is short enough. `quorum_advice` replaces the reason."""
         builder = self._builder
-        if not builder.commands and builder.original.nodes == builder.alternative.nodes:
+        if not builder.commands and not builder.overrides and builder.original.nodes == builder.alternative.nodes:
             return self._translate("unchanged")
         # Look for the first decision that differs, for the main primitive or else for any member of its service.
         branches = find_divergence(self._runs, builder.actions, [self.primitive])

@@ -117,6 +117,13 @@ def test_downtimes_that_the_headings_tell_apart_are_not_called_equal(lang: str, 
     assert sentence in session.what_if(migration_threshold=1).explanation
 
 
+def test_initial_value_is_compared_if_a_call_has_changed_it_since() -> None:
+    session = Session("tutorial")
+    session.configure(fencing=True)
+    session.power("node1", on=False)
+    assert "takeover without fencing" in session.what_if(fencing=False).explanation
+
+
 def test_run_that_was_lucky_is_not_simply_better() -> None:
     session = Session("tutorial")
     session.kill("httpd")
