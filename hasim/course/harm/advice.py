@@ -249,7 +249,9 @@ def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) 
         return (translate("harm.downtime", lang, name=format_seconds(seconds)),)
     # The outage of a failure depends on when a monitor notices it, which the learner does not control.
     is_failure_intended = "harm.crashed" in sample_detours or has_event(sample, MonitorFailureRecord)
-    if seconds > 2 * sample_seconds + _DOWNTIME_MARGIN_SECONDS and not is_failure_intended:
+    # If the task is to stop the website, the downtime only shows how long the learner took for the rest.
+    is_outage_intended = is_failure_intended or is_website_down(sample.world)
+    if seconds > 2 * sample_seconds + _DOWNTIME_MARGIN_SECONDS and not is_outage_intended:
         needed = format_seconds(sample_seconds)
         return (translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=needed),)
     return ()
