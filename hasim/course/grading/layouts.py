@@ -83,7 +83,10 @@ class LayoutReader:
         candidates = _list_candidates(folder)
         for entry in candidates:
             self._read_learner(entry.path.name, entry, may_be_class=len(candidates) == 1)
-        if wrappers:
+        if len(candidates) == 1:
+            if not _has_only_sessions(candidates[0]):
+                self._report_unclear_folder(candidates[0], [candidates[0].path.name])
+        elif wrappers:
             self._report_unclear_folder(folder, [entry.path.name for entry in candidates])
 
     def _report_unclear_folder(self, folder: Entry, learners: Sequence[str]) -> None:
@@ -164,7 +167,7 @@ def _find_class_folder(root: Entry) -> list[Entry]:
         if _have_several_names(candidates):
             # The only subfolder of a class folder may be its only learner.
             is_subfolder = len(chain) == 2 and isinstance(root, DiskEntry)
-            return [root] if is_subfolder and _has_only_sessions(chain[-1]) else chain
+            return [root] if is_subfolder and _fits_one_learner(candidates) else chain
         if len(candidates) != 1 or not candidates[0].is_folder:
             break
         chain.append(candidates[0])
@@ -178,15 +181,30 @@ def _have_several_names(entries: Sequence[Entry]) -> bool:
     return len({remove_suffixes(entry.path.name) for entry in entries}) > 1
 
 
+def _fits_one_learner(entries: Sequence[Entry]) -> bool:
+    """Return whether at most one entry is a folder, and no two have the same exercise, except for session files."""
+    if sum(entry.is_folder for entry in entries) > 1:
+        return False
+    return _are_disjoint([_list_exercises(entry) for entry in entries if not _is_session(entry)])
+
+
+def _is_session(entry: Entry) -> bool:
+    return get_file_kind(entry.path.name) == SESSION_SUFFIX
+
+
+def _are_disjoint(sets: Sequence[set[str]]) -> bool:
+    return sum(map(len, sets)) == len(set().union(*sets))
+
+
 def _has_only_sessions(folder: Entry) -> bool:
     """Return whether a folder has only session files. Each holds one task, so one learner must hand in several."""
-    return all(get_file_kind(entry.path.name) == SESSION_SUFFIX for entry in _list_candidates(folder))
+    return all(map(_is_session, _list_candidates(folder)))
 
 
 def _have_separate_work(entries: Sequence[Entry]) -> bool:
     """Return whether several entries have work, and no two have the same exercise."""
     work = [exercises for entry in entries if (exercises := _list_exercises(entry))]
-    return len(work) > 1 and sum(map(len, work)) == len(set.union(*work))
+    return len(work) > 1 and _are_disjoint(work)
 
 
 def _list_exercises(entry: Entry) -> set[str]:

@@ -92,9 +92,11 @@ def test_read_exercise_name_returns_none_for_invalid_header() -> None:
     assert {text: read_exercise_name(text) for text in texts} == texts
 
 
-@pytest.mark.parametrize("second", [{"exercise": "a/b"}, {"exercise": "c/d"}, {}])
-def test_notebooks_in_the_only_subfolder_are_not_merged(tmp_path: Path, second: dict[str, str]) -> None:
-    for name, header in {"ann": {"exercise": "a/b"}, "bo": second}.items():
-        record = {"version": 1, "attempts": {"key": json.dumps({"hasim": 1, **header})}}
+@pytest.mark.parametrize(("second", "learners"), [("a/b", ["ann", "bo"]), ("c/d", ["only"])])
+def test_only_subfolder_is_a_class_if_its_notebooks_share_an_exercise(
+    tmp_path: Path, second: str, learners: list[str]
+) -> None:
+    for name, exercise in {"ann": "a/b", "bo": second}.items():
+        record = {"version": 1, "attempts": {"key": json.dumps({"hasim": 1, "exercise": exercise})}}
         put(tmp_path / "only" / f"{name}.ipynb", json.dumps({"cells": [], "metadata": {"hasim_record": record}}))
-    assert [submission.learner for submission in find_submissions([str(tmp_path)]).submissions] == ["ann", "bo"]
+    assert [submission.learner for submission in find_submissions([str(tmp_path)]).submissions] == learners
