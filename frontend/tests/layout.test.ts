@@ -97,6 +97,15 @@ test("a cluster that is down keeps its content", () => {
   assert.equal(describeContent(createFrame({ nodes: [createNode("a"), createNode("b")] }), content), content);
 });
 
+test("the first resources of a cluster do not change the diagram's height on a projector", () => {
+  const nodes = [createNode("a"), createNode("b")];
+  const [down, ...heights] = [null, [], ["httpd"], ["httpd", "vip"]].map((resources) => {
+    const frame = createFrame({ nodes, inventory: resources && { resources, group_count: 0 } });
+    return computeHeight(chooseLayout(describeContent(frame), PROJECTOR));
+  });
+  assert.deepEqual(heights, [down, down, down]);
+});
+
 test("names that do not fit lose only what they share", () => {
   assert.deepEqual(shortenNames(["web01.lan", "web02.lan"], 9), ["web01.lan", "web02.lan"]);
   assert.deepEqual(shortenNames(["web01.example.com", "web02.example.com"], 9), ["web01", "web02"]);

@@ -30,6 +30,7 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     cut.push(...elements.filter((each) => !within(each, board.querySelector(".hasim-viewport"))));
     cut.push(...all(".hasim-note, .hasim-caption, .hasim-viewport, .hasim-lecture button")
       .filter((each) => !within(each, board)));
+    cut.push(...all(".hasim-previous-node").filter((each) => !within(each, each.closest(".hasim-node"))));
     cut.push(...all(".hasim-node-name, .hasim-resource-id").filter((each) => each.scrollWidth > each.clientWidth));
     // A busy plot may still have the image for its previous size.
     const boxes = ".hasim-caption, .hasim-node-body, .hasim-node-footer, .hasim-inactive, .hasim-plot[aria-busy=false]";
@@ -135,6 +136,25 @@ def test_long_names_are_whole_on_a_projector(lab_page: Any) -> None:
     assert page.locator(".hasim-fullscreen .hasim-node.overflowing").count() == 0
     assert page.evaluate(LIST_CUT_CONTROLS) == page.evaluate(FIND_OBSCURED_CONTROLS) == []
     assert not any("…" in text for text in page.evaluate(LIST_PLOT_TEXTS))
+
+
+MOVE_BETWEEN_LONG_NAMES = """from hasim import Cluster
+from hasim.lab import Board
+cluster = Cluster([f"erp-prod-tokyo-0{number}" for number in range(1, 6)])
+cluster.add_resource("web")
+cluster.move("web", "erp-prod-tokyo-02")
+board = Board(cluster)
+board.large = True
+board"""
+
+
+@pytest.mark.exhaustive
+def test_origin_of_a_move_stays_within_its_card(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size(PROJECTOR)
+    lab_page.open_lab(MOVE_BETWEEN_LONG_NAMES)
+    lab_page.wait_for_text(".hasim-fullscreen .hasim-previous-node", "erp-prod-tokyo-01")
+    assert page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX) == [True]
 
 
 @pytest.mark.exhaustive
@@ -263,6 +283,13 @@ class TestDemos:
         notebook.page.set_viewport_size(PROJECTOR)
         open_demo(notebook, name, lang)
         assert present_remaining_scenes(notebook, f"{name}-{lang}") == []
+
+    def test_output_of_a_scene_leaves_room_for_the_placement_of_three_nodes(self, notebook: Any) -> None:
+        notebook.page.set_viewport_size(PROJECTOR)
+        open_demo(notebook, "07-quorum", "en")
+        present_remaining_scenes(notebook, "07-quorum-placement")
+        notebook.page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+        assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
 
     @pytest.mark.parametrize("name", ["07-quorum", "08-fencing"])
     @pytest.mark.parametrize("lang", ["en", "ja"])

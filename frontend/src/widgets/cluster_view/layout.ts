@@ -44,6 +44,8 @@ const LARGER_TEXT_SLACK_EM = 1;
 /** A card has room for two restrictions of this length after the resource's name, such as a threshold and a ban. */
 const RESTRICTION_CHARACTERS = 30;
 const MAX_NOTE_LINES = 5;
+/** An empty cluster has room for one resource, so that its first one does not move the plots. */
+const FIRST_SERVICE: InventoryData = { resources: ["service"], group_count: 0 };
 
 // These lengths follow diagram.css.
 const MIN_WIDTH_EM = 35;
@@ -76,7 +78,7 @@ export const isBesideClient = ({ icon }: DeviceData) => icon === "gateway";
 export function describeContent(frame: SceneData, previous?: Content): Content {
   const nodeCount = listTopLevelNodes(frame).length;
   if (!frame.inventory && previous?.nodeCount === nodeCount) return previous;
-  const inventory = frame.inventory ?? { resources: [], group_count: 0 };
+  const inventory = frame.inventory?.resources.length ? frame.inventory : FIRST_SERVICE;
   return { ...inventory, nodeCount, hasClient: !!frame.client, hasDeviceRow: !frame.devices.every(isBesideClient) };
 }
 

@@ -162,8 +162,9 @@ export function createRenderer(viewport: HTMLElement) {
     });
   }
 
-  /** Forget how much the cards and the texts have grown. */
+  /** Forget the previous cluster's content, and how much the cards and the texts have grown. */
   function resetSizes() {
+    content = undefined;
     layoutKey = "";
     divider.reset();
   }
