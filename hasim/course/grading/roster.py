@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from hasim.course.grading.file_names import CANVAS, MOODLE
@@ -106,7 +106,7 @@ def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
     if not entries:
         raise ValueError(_NO_LEARNERS)
     omitted = [format_row(number, row) for number, row in rows.items() if number not in entries]
-    learners = _label_namesakes([*entries.values()])
+    learners = _label_namesakes(_merge_repeats(entries.values()))
     return Roster(learners, heading, columns, system, user_column, maximums, omitted, legacy_encoding)
 
 
@@ -150,6 +150,15 @@ def _build_entry(row: Row, cells: Row, columns: RosterColumns, user: tuple[str, 
     group = row[columns.group] if system == MOODLE and columns.group else ""
     user = system, re.sub(r"\D", "", user_id)
     return RosterEntry((*names, *logins, "")[0], names, logins, numbers, cells, user, group)
+
+
+def _merge_repeats(entries: Iterable[RosterEntry]) -> list[RosterEntry]:
+    """Keep one of the entries that have the same name, e-mail address, and IDs, as after a form was sent twice."""
+    merged: dict[object, RosterEntry] = {}
+    for index, entry in enumerate(entries):
+        has_address = any("@" in login for login in entry.logins)
+        merged.setdefault((entry.names, entry.logins) if has_address else index, entry)
+    return list(merged.values())
 
 
 def _label_namesakes(entries: Sequence[RosterEntry]) -> list[RosterEntry]:
