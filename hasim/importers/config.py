@@ -492,7 +492,7 @@ def _validate_config(config_format: ConfigFormat, cib: Cib, notes: list[ImportNo
     sanitized = None if bare and not secrets else cib
     dialect = infer_dialect(cib)
     notes.append(ImportNote("dialect", "cib", fields={"dialect": dialect}))
-    if dialect is Dialect.V1_1 and not has_legacy_schema(cib) and has_removed_options(cib.configuration):
+    if dialect.applies_removed_defaults and not has_legacy_schema(cib) and has_removed_options(cib.configuration):
         # Text names no schema, and only that of its own release gives default-resource-stickiness an effect.
         cib = cib.with_root_attributes({"validate-with": SCHEMAS[dialect]})
     static = [*iter_static_notes(cib), *_check_limits(cib)]

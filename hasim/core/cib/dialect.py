@@ -216,6 +216,11 @@ class Dialect(StrEnum):
         return self is not Dialect.V3_0
 
     @property
+    def applies_removed_defaults(self) -> bool:
+        """Whether properties such as ``default-resource-stickiness``, which 2.0 removed, have an effect."""
+        return self is Dialect.V1_1
+
+    @property
     def reads_legacy_histories(self) -> bool:
         """Whether history entries and fail counts in pre-3.0 formats are supported."""
         return self is not Dialect.V3_0
