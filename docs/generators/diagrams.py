@@ -18,6 +18,7 @@ from unittest.mock import patch
 from PIL import Image
 
 from hasim import Session
+from hasim.course.lessons.notebooks import OPEN_NOTEBOOK
 from hasim.i18n import LANGUAGES
 from hasim.lab import Board, kernel
 from hasim.lab.magics import shell
@@ -117,7 +118,8 @@ def run_lesson(moment: Moment, lang: str = "en") -> Traits:
     """Run a lesson up to a moment, and return the traits of its cluster view."""
     notebook = json.loads((ROOT / "notebooks" / lang / f"{moment.lesson}.ipynb").read_text(encoding="utf-8"))
     namespace: dict[str, Any] = {}
-    with patch.dict(os.environ, HASIM_LANG=lang, HASIM_PREDICT="off"):
+    # The lesson that ran before would otherwise decide the language.
+    with patch.dict(os.environ, HASIM_LANG=lang, HASIM_PREDICT="off"), patch.object(OPEN_NOTEBOOK, "edition", None):
         for cell in notebook["cells"]:
             if cell["cell_type"] == "code":
                 run_cell("".join(cell["source"]), namespace)

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from docs.generators.diagrams import MOMENTS, run_large_cluster, run_lesson, show_scene
+from docs.generators.diagrams import MOMENTS, Moment, run_large_cluster, run_lesson, show_scene
 
 pytestmark = pytest.mark.browser
 
@@ -79,3 +79,9 @@ def test_term_is_explained_on_hover_and_on_focus(page: Any, lang: str, definitio
     assert tooltip.count() == 1
     page.keyboard.press("Tab")
     assert tooltip.count() == 0
+
+
+def test_each_recording_has_its_own_language(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    scenes = [run_lesson(Moment("01-failover", "kill-1"), lang) for lang in ("en", "ja")]
+    assert [scene["view_data"]["labels"]["client"] for scene in scenes] == ["Client", "クライアント"]
