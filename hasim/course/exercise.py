@@ -9,11 +9,11 @@ from typing import Any
 from hasim._version import __version__
 from hasim.core.cib import Cib
 from hasim.course.solutions import parse_script
+from hasim.replay.editions import RULES_EDITION, RULES_KEY
 from hasim.replay.files.autosave_journal import REVISION_KEY, VERSION_KEY, has_same_start
 from hasim.replay.files.masking import mask_header
 from hasim.replay.log.inputs import FORMAT_VERSION
 from hasim.replay.log.steps import SETUP_KEY
-from hasim.replay.scenarios.editions import RULES_EDITION, RULES_KEY
 from hasim.replay.scenarios.header_validation import DEFAULT_NODES, list_members
 from hasim.session import Session
 

@@ -7,5 +7,6 @@ history   What happened
 editing   Changes of settings, now or in an alternative
 terminal  An interactive shell on a node
 files     Stored sessions
+editions  The edition of the rules by which an attempt is judged
 ========= =============================================================
 """

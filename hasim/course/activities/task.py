@@ -18,8 +18,8 @@ from hasim.course.goals.queries import fork_at_start, list_inputs
 from hasim.course.solutions import Solution, adapt_constraint_ids, is_wait, list_items, parse_solution
 from hasim.course.variants import TOOLS, Table, Text
 from hasim.i18n import join_sentences, translate
+from hasim.replay.editions import has_first_rules
 from hasim.replay.sandbox import hide_history
-from hasim.replay.scenarios.editions import has_first_rules
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.world import World
 

@@ -13,8 +13,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Protocol
 
+from hasim.replay.editions import RULES_KEY
 from hasim.replay.log.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
-from hasim.replay.scenarios.editions import RULES_KEY
 
 FIRST_ANSWER_KEY = "first_answer"
 """The header key of the first answer to a quiz that the learner checked, which is the one that is graded."""

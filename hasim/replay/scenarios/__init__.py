@@ -5,8 +5,8 @@ from dataclasses import replace
 from typing import Any
 
 from hasim.data import load_toml
+from hasim.replay.editions import has_first_rules
 from hasim.replay.scenarios.bare_servers import build_bare
-from hasim.replay.scenarios.editions import has_first_rules
 from hasim.replay.scenarios.handlers import register_subsystems
 from hasim.replay.scenarios.header_validation import parse_header
 from hasim.replay.scenarios.imported import build_imported

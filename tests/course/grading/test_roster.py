@@ -20,11 +20,7 @@ ANN_AND_BO = ["Ann Lee", "Bo Kim"]
         ('"Lee,Ann"\n"Kim,Bo"\n', ["Lee,Ann", "Kim,Bo"]),
         ("Ann Lee;\nBo Kim;\n", ANN_AND_BO),
         ("Bo Kim\nBo Kim\n", ["Bo Kim (1)", "Bo Kim (2)"]),
-        (
-            "Timestamp,Your name,Your e-mail\n1/8/2027 9:00:00,Ann Lee,al@example.org\n"
-            "1/8/2027 9:01:00,Bo Kim,bk@example.org\n1/9/2027 10:30:00,Ann Lee,al@example.org\n",
-            ANN_AND_BO,
-        ),
+        ("Time,Name,E-mail\n9:00,Ann Lee,al@x.org\n9:01,Bo Kim,bk@x.org\n9:30,Ann Lee,al@x.org\n", ANN_AND_BO),
         ("2027年度 名簿\n氏名\n山田 花子\n", ["山田 花子"]),
         ("name;id\nLee, Ann;1\n;\n", ["Lee, Ann"]),
         ('sep=;\n"name";"Points, total"\n"Bo";1,5\n', ["Bo"]),

@@ -1,8 +1,10 @@
 """Tests that a headline names the deciding reason, in every language and within two lines."""
 
+from collections.abc import Sequence
+
 import pytest
 
-from hasim.i18n import LANGUAGES, translate
+from hasim.i18n import LANGUAGES, format_list, translate
 from hasim.i18n.display import measure_width
 from hasim.session import Session
 from hasim.views.animation import build_headline
@@ -20,13 +22,16 @@ UNPLUG = ({"fault": "unplug", "node": "node3"}, {"settle": True})
 PLUG = ({"fault": "plug", "node": "node3"}, {"settle": True})
 
 
-def check_reason(session: Session, inputs: tuple[Data, ...], key: str, **fields: object) -> str:
+def check_reason(
+    session: Session, inputs: tuple[Data, ...], key: str, nodes: Sequence[str] = (), **fields: object
+) -> str:
     """Assert that the headline of some inputs gives a reason in every language, and return the English one."""
     before, start = session.world, len(session.history)
     summary = animate(session, *inputs).summary
     for lang in LANGUAGES:
         text = build_headline(before, session.history[start:], lang)
-        assert translate(f"brief.{key}", lang, **fields).lower() in text.lower()
+        names = {"nodes": format_list(nodes, lang), "count": len(nodes)} if nodes else {}
+        assert translate(f"brief.{key}", lang, **fields, **names).lower() in text.lower()
         assert measure_width(text) <= MAX_WIDTH
     return summary
 
@@ -54,7 +59,7 @@ def test_fencing_without_a_rival_is_no_race() -> None:
 
 
 def test_takeover_after_a_partition_gives_the_votes() -> None:
-    check_reason(create_three_nodes(), UNPLUG, "votes.majority", node="node1", total=2, expected=3)
+    check_reason(create_three_nodes(), UNPLUG, "votes.majority", nodes=["node1", "node2"], total=2, expected=3)
 
 
 def test_split_brain_names_the_policy() -> None:
