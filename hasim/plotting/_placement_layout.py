@@ -336,9 +336,17 @@ class GraphLayout:
         """Return whether two resources are members of the same group."""
         return bool(self.groups[one]) and self.groups[one] == self.groups[other]
 
+    @property
+    def _note_room(self) -> float:
+        return self.center - self._resource_width / 2 - 0.4 - self.left
+
     def fits_under_node(self, line: str) -> bool:
         """Return whether a line that is wider than a node ends before the resources."""
-        return self.left + measure_text(line, SMALL_FONT_SCALE) < self.center - self._resource_width / 2 - 0.4
+        return measure_text(line, SMALL_FONT_SCALE) < self._note_room
+
+    def wrap_state(self, text: str) -> list[str]:
+        """Return the lines of a node's state, which end before the resources."""
+        return wrap_text(text, min(STATE_WIDTH, self._note_room))
 
     def wrap_note(self, subject: str, text: str) -> list[str]:
         """Return the lines of a note under a node. Without a subject, it continues the note above it."""

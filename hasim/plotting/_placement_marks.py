@@ -38,7 +38,6 @@ from hasim.plotting._placement_layout import (
     INSTANCE_STATES,
     NOTE_HEIGHT,
     RANKS,
-    STATE_WIDTH,
     STYLES,
     GraphLayout,
     Phrase,
@@ -513,7 +512,7 @@ class Drawing:
         gid = f"note:{node}"
         lines: list[_NodeLine] = []
         for text, color in states:
-            lines += [_NodeLine(line, color, gid) for line in wrap_text(text, STATE_WIDTH)]
+            lines += [_NodeLine(line, color, gid) for line in self._layout.wrap_state(text)]
         if states and len(lines) > capacity:
             joined = join_with_commas((text for text, _ in states), self._layout.lang)
             return [lines[0]._replace(text=joined)]

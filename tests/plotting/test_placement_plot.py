@@ -312,3 +312,13 @@ def test_nodes_keep_their_order_even_if_edges_cross() -> None:
         cluster.add_resource(name, preferred_node=node)
     names = [text for text in cluster.plot.placement().texts if text.get_text() in cluster.nodes]
     assert [text.get_text() for text in sorted(names, key=lambda text: text.get_position()[1])] == ["a", "b", "c"]
+
+
+@pytest.mark.parametrize(
+    ("inches", "lines"), [(2.4, ["Pacemaker", "not running"]), (4, ["Pacemaker not", "running"])], ids=str
+)
+def test_state_of_a_node_wraps_before_the_resources(inches: float, lines: list[str]) -> None:
+    session = Session("tutorial")
+    session.run("node2", "systemctl stop pacemaker")
+    ax = session.plot.placement(ax=Figure(figsize=(inches, 1.8)).add_axes((0, 0, 1, 1)))
+    assert set(lines) <= {text.get_text() for text in ax.texts}
