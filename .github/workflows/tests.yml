@@ -39,15 +39,15 @@ jobs:
       # Chromium needs the host's shared memory, and the differential tier creates a network namespace.
       options: --ipc=host --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # A complete run starts with an empty cache, and so replaces it for the following day.
       - name: Restore the output of the real programs
         if: matrix.step == 'differential' && env.ALL != 'true'
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         with:
           path: .pytest_cache/d/real-programs
           key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
@@ -56,7 +56,7 @@ jobs:
       # A failed run saves the cache too, because it has evicted the entries that the failed tests used.
       - name: Save the output of the real programs
         if: matrix.step == 'differential' && !cancelled()
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: .pytest_cache/d/real-programs
           key: real-programs-${{ github.run_id }}-${{ github.run_attempt }}
@@ -71,8 +71,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: ${{ matrix.python }}
       - run: |
@@ -83,8 +83,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.15"
       - run: python -m pip install -c tests/constraints.txt -e ".[test]"
