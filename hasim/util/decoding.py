@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import codecs
+import json
 import warnings
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
-MARKED_ENCODINGS: Final = ("utf_8", "utf_16")
-"""The Unicode encodings of a file that starts without a zero byte. UTF-16 then needs its byte order mark."""
-WIDE_ENCODINGS: Final = ("utf_16", "utf_16_le", "utf_16_be", "utf_32", "utf_32_le", "utf_32_be")
 LEGACY_ENCODINGS: Final = ("cp932", "euc_jp", "cp1252")
-"""The other encodings that are considered. A short file cannot be told apart among more of them."""
+"""The encodings that are considered besides Unicode. A short file cannot be told apart among more of them."""
 _DECLARATION_BYTES: Final = 100
 
 
@@ -44,7 +42,7 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     data : bytes
         Text in UTF-8, UTF-16, UTF-32, one of `legacy`, or the encoding that its XML declaration names.
     cut : bool, default False
-        Drop an incomplete final character of UTF-8, which an interrupted write can leave.
+        Drop an incomplete final character of Unicode text, which an interrupted write can leave.
     legacy : sequence of str, optional
         The encodings to consider besides Unicode.
 
@@ -63,21 +61,19 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     >>> decode_bytes("予備のノード".encode("cp932"))
     DecodedText(text='予備のノード', legacy_encoding='cp932')
     """
-    is_wide = b"\0" in data[:4]
-    if not is_wide:
-        # hasim writes UTF-8, and saved work must open whole however unlike prose it looks.
-        with suppress(UnicodeDecodeError):
-            text = codecs.getincrementaldecoder("utf-8")().decode(data, final=not cut)
-            return DecodedText(text.removeprefix("\ufeff"))
+    # Saved work must open whole however unlike prose it looks, so Unicode is not left to a guess.
+    with suppress(UnicodeDecodeError):
+        decoder = codecs.getincrementaldecoder(json.detect_encoding(data))()
+        return DecodedText(decoder.decode(data, final=not cut))
 
     from charset_normalizer import from_bytes
     from charset_normalizer.utils import any_specified_encoding
 
+    # This cannot be left to the XML parser, which rejects Shift_JIS and EUC-JP.
     declared = any_specified_encoding(data, _DECLARATION_BYTES)
     if declared and not declared.startswith(("utf", "ascii")):
         legacy = ["cp932" if declared == "shift_jis" else declared]  # Windows uses that name for its superset.
-    candidates = WIDE_ENCODINGS if is_wide else (*MARKED_ENCODINGS, *legacy)
-    match = from_bytes(data, cp_isolation=list(candidates)).best()
+    match = from_bytes(data, cp_isolation=list(legacy)).best()
     if match is None:
         raise UnknownEncodingError
-    return DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")
+    return DecodedText(str(match), match.encoding)

@@ -164,6 +164,7 @@ def test_every_command_reads_every_encoding(
     ("declared", "encoding", "text"),
     [
         ("ISO-8859-1", "latin-1", "Größe"),
+        ("ISO-8859-2", "iso8859-2", "Łódź"),
         ("EUC-JP", "euc-jp", "予備"),
         ("Shift_JIS", "cp932", "①"),
         ("UTF-8", "utf-16", "予備"),
