@@ -159,7 +159,7 @@ async def _measure(address: str, process: int, options: LoadOptions) -> LoadRepo
     system_seconds = hub_resource_usage.get_system_cpu_seconds() - system_seconds
     own_seconds = _get_total_cpu_seconds(process) + stopped_seconds - own_seconds
     other_cpus = (system_seconds - own_seconds) / (time.monotonic() - start)
-    return LoadReport(single, whole_class, max(other_cpus, 0.0), len(os.sched_getaffinity(0)))
+    return LoadReport(single, whole_class, max(other_cpus, 0.0), os.process_cpu_count() or 1)
 
 
 def _get_total_cpu_seconds(process: int) -> float:

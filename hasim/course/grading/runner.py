@@ -50,7 +50,7 @@ class SessionGrader:
         The other workers can cause a timeout or a crash, so such a session is retried after they have finished.
         """
         results: dict[int, dict[SubmittedSession, SessionGrade]] = {}
-        worker_count = min(_count_cpus(), MAX_WORKERS)
+        worker_count = min(os.process_cpu_count() or 1, MAX_WORKERS)
         texts = {session.text for submission in submissions for session in submission.sessions}
         counts = Counter(map(read_exercise_name, texts))
         self._workers.common_tasks = {name for name, count in counts.items() if name and count > worker_count}
@@ -251,7 +251,3 @@ def _should_grade(exercise: str | None, tasks: Collection[str]) -> bool:
     if exercise is None:
         return True
     return exercise in tasks if tasks else exercise != ""
-
-
-def _count_cpus() -> int:
-    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
