@@ -82,15 +82,6 @@ export function listRenderers(cell: Cell, mimeType: string) {
 /** Whether a promise was rejected because a widget has missed one of its children. The error has no type of its own. */
 export const isMissingModelError = (reason: unknown): boolean => String(reason).includes("widget model not found");
 
-/** Whether a cell is running or queued. Before JupyterLab 4.3, only the prompt shows this. */
-export const isRunning = (cell: Cell): boolean => !!cell.inputArea?.promptNode?.textContent?.includes("*");
-
-/** Show that a cell is running or no longer is. Before JupyterLab 4.3, there is only the prompt. */
-export function setRunning(cell: CodeCell, value: boolean): void {
-  if ("executionState" in (cell.model as object)) cell.model.executionState = value ? "running" : "idle";
-  else cell.setPrompt(value ? "*" : String(cell.model.executionCount ?? ""));
-}
-
 /** Return the layout that holds a notebook's text, or null. JupyterLab has no place for a widget beside the text. */
 export function findContentLayout({ content, layout }: NotebookPanel): BoxLayout | null {
   const box = layout as Partial<BoxLayout> | null;

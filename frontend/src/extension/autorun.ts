@@ -6,12 +6,11 @@
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import { PageConfig } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import { isRunning } from "../private_api";
 import { onWorkRestored } from "./backup";
 import type { Connection } from "./connection";
 import { isIndex, sendProgress } from "./index_progress";
 import type { LessonFlow } from "./lesson_flow";
-import { isBuiltLesson, listOutputs, waitUntilInFront } from "./notebooks";
+import { isBuiltLesson, isRunning, listOutputs, waitUntilInFront } from "./notebooks";
 import { RECORD_KEY } from "./record";
 import type { Resumer } from "./resume";
 import { isFromLink } from "./share_link";

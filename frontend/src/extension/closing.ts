@@ -6,13 +6,12 @@ import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { MessageLoop } from "@lumino/messaging";
-import { isRunning } from "../private_api";
 import { flushBackup } from "./backup";
 import { hasWork } from "./backup_content";
 import type { Connection } from "./connection";
 import { readProgress } from "./lesson_flow";
 import { canAutosave } from "./notebook_state";
-import { isBuiltLesson, isCodeCell } from "./notebooks";
+import { isBuiltLesson, isCodeCell, isRunning } from "./notebooks";
 import { markInterrupted } from "./unsaved_work";
 
 const OPEN_LINK_COMMAND = "rendermime:handle-local-link";

@@ -5,7 +5,6 @@ import type { Cell, CodeCell, ICodeCellModel } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { OutputArea } from "@jupyterlab/outputarea";
 import { createBox, createButton, createText } from "../dom";
-import { isRunning, setRunning } from "../private_api";
 import { TEXTS } from "../texts";
 import {
   type CellKind,
@@ -18,7 +17,7 @@ import {
 } from "./cell_kinds";
 import { type Connection, OPEN_CELL_CODE } from "./connection";
 import { readExamNumber, showsOtherExam } from "./exam_number";
-import { getLanguage, getSource, isCodeCell } from "./notebooks";
+import { getLanguage, getSource, isCodeCell, isRunning } from "./notebooks";
 import { readBoardCells } from "./screen";
 
 const SKIPPED_KEY = "hasim_skipped";
@@ -225,7 +224,7 @@ export class LessonFlow {
       model.clearExecution();
       codeCell.outputHidden = false;
       model.trusted = true; // all of its outputs now come from this kernel
-      setRunning(codeCell, true);
+      model.executionState = "running";
       const data = { ...metadata, cellId: model.id, hasim_text: getSource(cell) };
       const area = outputArea.constructor as typeof OutputArea;
       const reply = area.execute(OPEN_CELL_CODE, outputArea, this.panel.sessionContext, data);
@@ -233,7 +232,7 @@ export class LessonFlow {
       try {
         model.executionCount = (await reply)?.content.execution_count ?? null;
       } finally {
-        if (!cell.isDisposed && outputArea.future === future) setRunning(codeCell, false);
+        if (!cell.isDisposed && outputArea.future === future) model.executionState = "idle";
       }
     });
   }

@@ -4,10 +4,9 @@
 import type { JupyterFrontEnd } from "@jupyterlab/application";
 import type { Cell } from "@jupyterlab/cells";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import { isRunning } from "../private_api";
 import { isHiddenKind } from "./cell_kinds";
 import { isLive, isOriginal, type LessonFlow, readProgress } from "./lesson_flow";
-import { createCloseSignal } from "./notebooks";
+import { createCloseSignal, isRunning } from "./notebooks";
 
 const RUN_COMMAND = "notebook:run-cell-and-select-next"; // bound to Shift+Enter and the toolbar's run button
 const TEXT_INPUT = ".hasim-editor, textarea, select, input, [contenteditable=true], .cm-editor";

@@ -14,6 +14,10 @@ const VISIBILITY_POLL_MS = 200;
 export const isCodeCell = (cell: ICellModel): cell is ICodeCellModel => cell.type === "code";
 export const getSource = (cell: Cell): string => cell.model.sharedModel.getSource();
 
+/** Whether a cell is running or queued. */
+export const isRunning = (cell: Cell): boolean =>
+  !cell.isDisposed && isCodeCell(cell.model) && cell.model.executionState === "running";
+
 /** Whether a notebook was built as a lesson, or as another page of the course. */
 export const isBuiltLesson = ({ context }: NotebookPanel): boolean => !!context.model.getMetadata("hasim");
 

@@ -6,13 +6,12 @@ import { PathExt } from "@jupyterlab/coreutils";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createNotice } from "../dom";
-import { isRunning } from "../private_api";
 import { hasWork, removeOutputs, removeWork } from "./backup_content";
 import { MESSAGES } from "./backup_messages";
 import { deleteCopies, listCopies } from "./backup_store";
 import type { Connection } from "./connection";
 import { isOriginal } from "./lesson_flow";
-import { getLanguage, isBuiltLesson, listOutputs } from "./notebooks";
+import { getLanguage, isBuiltLesson, isRunning, listOutputs } from "./notebooks";
 import { getLaunch, getRealPath, getUser } from "./real_file";
 import { getRecordState } from "./record_state";
 

@@ -3,10 +3,9 @@
 import type { ICellModel } from "@jupyterlab/cells";
 import type { ICodeCell } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
-import { isRunning } from "../private_api";
 import { isStale } from "./file_guard";
 import { isOriginal, readProgress } from "./lesson_flow";
-import { createCloseSignal, isCodeCell } from "./notebooks";
+import { createCloseSignal, isCodeCell, isRunning } from "./notebooks";
 import { getStorageKey } from "./real_file";
 
 /** The metadata of a cell that was running, or whose question had just been answered, when the learner left. */
