@@ -42,7 +42,7 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     data : bytes
         Text in UTF-8, UTF-16, UTF-32, one of `legacy`, or the encoding that its XML declaration names.
     cut : bool, default False
-        Drop an incomplete final character of Unicode text, which an interrupted write can leave.
+        Drop an incomplete final character of UTF-8, which an interrupted write can leave.
     legacy : sequence of str, optional
         The encodings to consider besides Unicode.
 
@@ -61,10 +61,11 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     >>> decode_bytes("予備のノード".encode("cp932"))
     DecodedText(text='予備のノード', legacy_encoding='cp932')
     """
-    # Saved work must open whole however unlike prose it looks, so Unicode is not left to a guess.
-    with suppress(UnicodeDecodeError):
-        decoder = codecs.getincrementaldecoder(json.detect_encoding(data))()
-        return DecodedText(decoder.decode(data, final=not cut))
+    unicode = json.detect_encoding(data)  # It tells UTF-8, UTF-16 and UTF-32 apart, in any text.
+    if unicode.startswith("utf-8"):
+        # hasim writes UTF-8, and saved work must open whole however unlike prose it looks.
+        with suppress(UnicodeDecodeError):
+            return DecodedText(codecs.getincrementaldecoder(unicode)().decode(data, final=not cut))
 
     from charset_normalizer import from_bytes
     from charset_normalizer.utils import any_specified_encoding
@@ -73,7 +74,7 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     declared = any_specified_encoding(data, _DECLARATION_BYTES)
     if declared and not declared.startswith(("utf", "ascii")):
         legacy = ["cp932" if declared == "shift_jis" else declared]  # Windows uses that name for its superset.
-    match = from_bytes(data, cp_isolation=list(legacy)).best()
+    match = from_bytes(data, cp_isolation=[unicode, *legacy]).best()
     if match is None:
         raise UnknownEncodingError
-    return DecodedText(str(match), match.encoding)
+    return DecodedText(str(match), match.encoding if match.encoding in legacy else "")
