@@ -199,7 +199,12 @@ def blend(ax: Axes, color: ColorType, opacity: float) -> str:
 
 def mix_colors(color: ColorType, background: ColorType, opacity: float) -> str:
     """Return the color that a translucent `color` has on a `background`."""
-    pairs = zip(to_rgb(color), to_rgb(background), strict=True)
+    return _mix_rgb(to_rgb(color), to_rgb(background), opacity)
+
+
+@lru_cache(maxsize=256)
+def _mix_rgb(color: tuple[float, ...], background: tuple[float, ...], opacity: float) -> str:
+    pairs = zip(color, background, strict=True)
     red, green, blue = (opacity * front + (1 - opacity) * back for front, back in pairs)
     return to_hex((red, green, blue))
 

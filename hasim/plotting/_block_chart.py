@@ -6,6 +6,7 @@ Lengths are multiples of the font size, and y points down.
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import pairwise
@@ -22,8 +23,10 @@ from hasim.plotting._block_selection import (
     EQUAL_STRETCH_EM,
     ONE_LINE_EM,
     ROOMY_LANE_EM,
+    Row,
     RowHeights,
     find_needed_lanes,
+    rank_rows,
     select_blocks,
 )
 from hasim.plotting._column_labels import Caption, add_overhangs, format_columns, measure_words
@@ -155,6 +158,7 @@ class BlockChart(LaneChart):
         """Whether the chart writes the labels of its columns. Otherwise, they are the tick labels of the Axes."""
         self._is_low = False
         self._names = names
+        self._least_heights: dict[float, float] = {}
         self._captions: dict[bool, list[Caption]] = {}
         self._converted: dict[ServiceBlock, _Bars] = {}
         self._block_marks: dict[object, list[Mark]] = {}
@@ -277,10 +281,16 @@ class BlockChart(LaneChart):
     @cached_property
     def _tall_strips(self) -> set[str]:
         """The services whose last outage has its length in the margin."""
+        services_by_strip = defaultdict(list)  # The services of a failed node often have the same history.
+        for block in self.all_blocks:
+            client = block.client._replace(service="")
+            strip = block._replace(service="", members=(), primitive="", client=client, lanes=())
+            services_by_strip[strip].append(block.service)
         return {
-            each.service
-            for each in self.all_blocks
-            if self._add_strip(Scene(self.width, 2), each, self.convert(each), 0, 2)
+            service
+            for strip, services in services_by_strip.items()
+            if self._add_strip(Scene(self.width, 2), strip, self.convert(strip), 0, 2)
+            for service in services
         }
 
     def fit(self, height: float) -> None:
@@ -288,7 +298,7 @@ class BlockChart(LaneChart):
         self.heights = RowHeights(tall_strips=self._tall_strips, headings=self._names.headings)
 
         def is_crowded() -> bool:
-            return self.heights.measure_blocks(self.all_blocks) + self.measure_labels() > height
+            return self._measure_all(self.heights) + self.measure_labels() > height
 
         self._select_blocks(height)
         if not is_crowded():
@@ -296,7 +306,7 @@ class BlockChart(LaneChart):
         # They give up more only for a lane that something happened to, or to show all nodes of a single service.
         thin = self.heights._replace(count_lane=ONE_LINE_EM)
         is_wide = self.scale.unit >= _MIN_THIN_COLUMN_EM or not self.has_columns
-        least = (thin if is_wide else self.heights).measure_blocks(self.all_blocks)
+        least = self._measure_all(thin if is_wide else self.heights)
         can_show_all = len(self.all_blocks) == 1 and least + min(self.measure_labels(), LINE_HEIGHT + 0.1) <= height
         if self.has_labels and (can_show_all or self.hides_events):
             self._is_low = True
@@ -307,7 +317,22 @@ class BlockChart(LaneChart):
 
     def _select_blocks(self, height: float) -> None:
         room = height - self.measure_labels()
-        self.blocks = select_blocks(self.all_blocks, self.heights, room, self.selected, self._concerned_lanes)
+        fits = self._measure_all(self.heights) <= room
+        self.blocks = self.all_blocks if fits else select_blocks(self.all_blocks, self._ranked_rows, self.heights, room)
+
+    def _measure_all(self, heights: RowHeights) -> float:
+        """Return the least height of all blocks. The `heights` of one chart differ only in their `count_lane`."""
+        if heights.count_lane not in self._least_heights:
+            self._least_heights[heights.count_lane] = heights.measure_blocks(self.all_blocks)
+        return self._least_heights[heights.count_lane]
+
+    @cached_property
+    def _ranked_rows(self) -> list[Row]:
+        return rank_rows(self.all_blocks, self.selected, self._concerned_lanes)
+
+    @cached_property
+    def _needed_lanes(self) -> set[tuple[str, str]]:
+        return find_needed_lanes(self.all_blocks, self._concerned_lanes)
 
     @cached_property
     def _concerned_lanes(self) -> set[Lane]:
@@ -319,7 +344,7 @@ class BlockChart(LaneChart):
         if any(not block.lanes and block not in self.blocks for block in self.all_blocks):
             return True
         shown = {(lane.resource, lane.node) for block in self.blocks for lane in block.lanes}
-        return not shown.issuperset(find_needed_lanes(self.all_blocks, self._concerned_lanes))
+        return not shown.issuperset(self._needed_lanes)
 
     def _find_lanes(self, step: TimelineStep, blocks: Sequence[ServiceBlock]) -> dict[Lane, str]:
         """Return the first lane of each node that a step concerned, with the symbol of the first action there.

@@ -14,6 +14,8 @@ ROOMY_LANE_EM: Final = 6
 """The height up to which a lane with failures grows faster than the others."""
 EQUAL_STRETCH_EM: Final = 2 * ROOMY_LANE_EM - _QUIET_LANE_EM
 """The stretch at which all lanes are roomy."""
+type Row = tuple[ServiceBlock, Lane | None]
+"""A lane of a block, or None for its strip."""
 
 
 class RowHeights(NamedTuple):
@@ -61,17 +63,11 @@ class RowHeights(NamedTuple):
 
 
 def select_blocks(
-    blocks: Sequence[ServiceBlock], heights: RowHeights, room: float, selected: str, marked: Collection[Lane]
+    blocks: Sequence[ServiceBlock], rows: Sequence[Row], heights: RowHeights, room: float
 ) -> tuple[ServiceBlock, ...]:
-    """Return what fits into the height `room`. The services and nodes that nothing happened to are the first to go.
-
-    `marked` are the lanes that have symbols. The block of the `selected` resource goes before similar blocks.
-    """
-    if heights.measure_blocks(blocks) <= room:
-        return tuple(blocks)
-    ranked = sorted(blocks, key=lambda block: _rank_block(block, selected, marked), reverse=True)
+    """Return the blocks with those of their ranked `rows` that fit into the height `room`."""
     kept: dict[str, list[Lane | None]] = {}
-    for block, lane in _rank_rows(ranked, marked):
+    for block, lane in rows:
         height = heights.measure_lane(lane) if lane else 0
         if block.service not in kept:
             height += heights.measure_strip(block) + heights.measure_heading(block)
@@ -86,12 +82,16 @@ def select_blocks(
     )
 
 
-def _rank_rows(ranked: Sequence[ServiceBlock], marked: Collection[Lane]) -> list[tuple[ServiceBlock, Lane | None]]:
-    """Return the rows of ranked blocks, the most important first. A row without a lane is the block's strip."""
+def rank_rows(blocks: Sequence[ServiceBlock], selected: str, marked: Collection[Lane]) -> list[Row]:
+    """Return the rows of some blocks, ending with the services and nodes that nothing happened to.
+
+    `marked` are the lanes that have symbols. The block of the `selected` resource goes before similar blocks.
+    """
+    ranked = sorted(blocks, key=lambda block: _rank_block(block, selected, marked), reverse=True)
     lanes = [(block, lane) for block in ranked for lane in _sort_lanes(block, marked)]
     # A service is misread without a node that it ran on, so each block is completed before the next begins.
     needed = find_needed_lanes(ranked, marked)
-    rows: list[tuple[ServiceBlock, Lane | None]] = []
+    rows: list[Row] = []
     rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) in needed]
     rows += [(block, None) for block in ranked if _is_eventful(block, marked)]
     rows += [(block, lane) for block, lane in lanes if (lane.resource, lane.node) not in needed]

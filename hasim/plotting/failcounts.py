@@ -217,7 +217,7 @@ def build_recent_blocks(session: Replay, selected: str) -> tuple[ServiceBlock, .
     """Return the blocks of the services that the last steps affected."""
     (steps,) = merge_repeats(list_board_steps(_read_since(session, inf), selected))
     since = steps[-MAX_PAGE_STEPS].time if len(steps) > MAX_PAGE_STEPS else -inf
-    return build_board_blocks(_read_since(session, since), selected, since)
+    return build_board_blocks(_read_since(session, since), selected, since, inf)
 
 
 def plot_recent_failcounts(

@@ -9,6 +9,7 @@ import networkx as nx
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.i18n import translate
 from hasim.plotting._artists import draw_marks
 from hasim.plotting._axes import (
@@ -77,7 +78,7 @@ def measure_useful_width(view: ClusterView) -> float:
 
 def _has_arcs(view: ClusterView) -> bool:
     """Return whether an arrow joins two resources that are not in one group. It shares the room of a node's edges."""
-    graph = build_placement_graph(view, constraints=True)
+    graph = _build_graph(view)
     groups = nx.get_node_attributes(graph, "group")
     arrows = (pair for pair, data in graph.edges.items() if list_kinds(data, to_node=False))
     return any(not groups[source] or groups[source] != groups[target] for source, target in arrows)
@@ -153,19 +154,26 @@ def plot_placement(
     return finish_axes(ax, title, describe_placement(view, lang))
 
 
+@cache_by_identity(4)
+def _build_graph(view: ClusterView) -> PlacementGraph:
+    """Return the graph of a view, which must not be modified. Both measuring and drawing need it."""
+    graph = build_placement_graph(view, constraints=True)
+    nx.set_node_attributes(graph, label_sides(view), "side")
+    return graph
+
+
 def _build_graphs(views: Sequence[ClusterView]) -> tuple[list[PlacementGraph], list[int]]:
     """Return the distinct graphs, and the index of each view's graph. Many events leave the graph unchanged."""
-    # Views are not hashable, so they are keyed by ID. Graphs compare by identity, so they are keyed by their text.
+    # Views are not hashable, so they are keyed by ID. Graphs compare by identity, so their contents are compared.
     views_by_id = {id(view): view for view in views}
     graphs: list[PlacementGraph] = []
-    index_by_contents: dict[str, int] = {}
+    distinct_contents: list[object] = []
     index_by_view_id = {}
     for view_id, view in views_by_id.items():
-        graph = build_placement_graph(view, constraints=True)
-        nx.set_node_attributes(graph, label_sides(view), "side")
-        contents = repr((graph.nodes(data=True), graph.edges(data=True)))
-        if contents not in index_by_contents:
-            index_by_contents[contents] = len(graphs)
+        graph = _build_graph(view)
+        contents = list(graph.nodes(data=True)), list(graph.edges(data=True))
+        if contents not in distinct_contents:
+            distinct_contents.append(contents)
             graphs.append(graph)
-        index_by_view_id[view_id] = index_by_contents[contents]
+        index_by_view_id[view_id] = distinct_contents.index(contents)
     return graphs, [index_by_view_id[id(view)] for view in views]

@@ -62,9 +62,16 @@ class RenderedPlot(NamedTuple):
 @contextmanager
 def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGHT) -> Iterator[Figure]:
     """Yield a figure of `size` inches, with the page's style in effect instead of the user's ``rcParams``."""
+    with _apply_style(palette):
+        from matplotlib.figure import Figure
+
+        yield Figure(figsize=size)
+
+
+@contextmanager
+def _apply_style(palette: Palette) -> Iterator[None]:
     with RENDER_LOCK:
         from matplotlib import style
-        from matplotlib.figure import Figure
 
         settings: dict[str, Any] = {
             "font.size": 9,
@@ -81,7 +88,7 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
             "axes.edgecolor": palette.border,
         }
         with style.context(["default", settings]):
-            yield Figure(figsize=size)
+            yield
 
 
 def encode_figure(
@@ -134,8 +141,9 @@ def render_moments(
     An element that belongs to only some `moments` has a ``data-moments`` attribute with a 0 or 1 for each of them.
     The keywords are passed to `plot_recent`.
     """
-    with open_figure(palette=palette) as blank:
+    with _apply_style(palette):
         from matplotlib import rcParams
+        from matplotlib.figure import Figure
 
         from hasim.plotting._axes import get_alt_text
         from hasim.plotting._svg import render_svg
@@ -145,7 +153,7 @@ def render_moments(
         inches = _convert_to_inches(size)
         # Reuse the last figure, because creating Axes and ticks is slow.
         cache_key = (palette, lang, only)
-        figure = _LAST_FIGURE.pop(cache_key, blank)
+        figure = _LAST_FIGURE.pop(cache_key, None) or Figure()
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only, page=page)
         figure.set_frameon(False)
@@ -158,7 +166,7 @@ def render_moments(
 
 def measure_plots_size(session: Replay) -> tuple[float, float]:
     """Return the least size in CSS pixels at which `render_moments` has room for both plots with whole names."""
-    with open_figure():
+    with _apply_style(LIGHT):
         from hasim.plotting.overview import measure_side_by_side
 
         width, height = measure_side_by_side(session)

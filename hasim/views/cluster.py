@@ -288,7 +288,12 @@ class ClusterView:
             if node.name in states
         )
 
-    @property
+    @cached_property
+    def resources_by_id(self) -> Mapping[str, ResourceView]:
+        """The `resources` by their ids."""
+        return {resource.id: resource for resource in self.resources}
+
+    @cached_property
     def inactive(self) -> tuple[ResourceView, ...]:
         """The resources that have no role according to the cluster and are not awaiting recovery."""
         return tuple(item for item in self.resources if self.has_status and not (item.roles or item.failed))

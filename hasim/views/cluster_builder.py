@@ -8,7 +8,8 @@ from functools import lru_cache
 from itertools import combinations
 from typing import Final
 
-from hasim.core.cib import Cib
+from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.moves import read_bans
 from hasim.core.node import NodeKind
@@ -336,7 +337,7 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
     fence_ids_by_address: dict[str, tuple[str, ...]] = {}
     if cib:
         fence_ids_by_address = _find_fence_addresses(cib)
-        needed |= _find_possible_host_names(cib)
+        needed |= _find_possible_host_names(cib.configuration)
 
     # A host that has several purposes gets the last of these kinds.
     kinds = dict.fromkeys((network.power_switch, network.hypervisor, *fence_ids_by_address), "fence")
@@ -357,10 +358,11 @@ def _collect_hosts(world: World, cib: Cib | None, arbiter: str) -> Iterator[Host
         )
 
 
-def _find_possible_host_names(cib: Cib) -> set[str]:
+@cache_by_identity(4)
+def _find_possible_host_names(configuration: Element) -> set[str]:
     """Return every word in the configured values that could be a host name or an address."""
     words: set[str] = set()
-    for element in cib.configuration.walk():
+    for element in configuration.walk():
         if element.tag == "nvpair":
             words.update(_HOST_NAME.findall(element.get("value") or ""))
     return words
@@ -398,9 +400,11 @@ def _collect_resources(
         conditions = read_conditions(current)
         thresholds = cluster_status.read_thresholds(current.cib, current.now, current.timezone)
         bans = read_bans(cib)
+    roles_by_resource = _merge_reports({node: report.resources for node, report in reports.items()})
+    fail_counts = _merge_reports({node: report.failcounts for node, report in reports.items()})
     primitives = {primitive.id: primitive for primitive in list_primitives(cib)}
     for name in dict.fromkeys((*primitives, *conditions.resources)):
-        flags = conditions.resources.get(name, ResourceConditions())
+        flags = conditions.resources.get(name) or ResourceConditions()
         primitive = primitives.get(name)
         if primitive:
             parents = tuple(parent.id for parent in primitive.parents)
@@ -415,8 +419,7 @@ def _collect_resources(
         banned: dict[str, str] = {}
         for target in (*parents, name):  # A ban on a parent applies to its members, too.
             banned.update(bans.get(target, {}))
-        roles = _merge_reports({node: report.resources.get(name, {}) for node, report in reports.items()})
-        fail_counts = _merge_reports({node: report.failcounts.get(name, {}) for node, report in reports.items()})
+        roles = roles_by_resource.get(name, {})
         pending = {**flags.pending, **operations.get(name, {})}
         # A resource whose actual state is unknown is taken to run where it is reported.
         alive = actual.get(name, roles)
@@ -424,7 +427,7 @@ def _collect_resources(
             id=name,
             parents=parents,
             roles=roles,
-            fail_counts=fail_counts,
+            fail_counts=fail_counts.get(name, {}),
             threshold=thresholds.get(name),
             banned=banned,
             running=tuple(actual.get(name, ())),
@@ -442,8 +445,13 @@ def _collect_resources(
         )
 
 
-def _merge_reports[T](reports: Mapping[str, Mapping[str, T]]) -> dict[str, T]:
-    """Merge the reports, using each node's own report for its value. Nodes without a report use the first report."""
-    first: Mapping[str, T] = next(iter(reports.values()), {})
-    others = {node: value for node, value in first.items() if node not in reports}
-    return others | {node: report[node] for node, report in reports.items() if node in report}
+def _merge_reports[T](reports: Mapping[str, Mapping[str, Mapping[str, T]]]) -> dict[str, dict[str, T]]:
+    """Merge each node's table by resource and node. A node's value is from its own table, or else from the first."""
+    merged: dict[str, dict[str, T]] = {}
+    for name, values in next(iter(reports.values()), {}).items():
+        merged[name] = {node: value for node, value in values.items() if node not in reports}
+    for node, table in reports.items():
+        for name, values in table.items():
+            if node in values:
+                merged.setdefault(name, {})[node] = values[node]
+    return merged

@@ -2,9 +2,11 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Final
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
@@ -12,7 +14,7 @@ from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 CONTAINERS: Final = ("group", "clone", "master", "bundle")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ConfiguredPrimitive:
     """A ``primitive`` element and the elements that enclose it, outermost first."""
 
@@ -29,22 +31,22 @@ class ConfiguredPrimitive:
         """The primitive and its parents, innermost first."""
         return (self.element, *reversed(self.parents))
 
-    @property
+    @cached_property
     def cloned(self) -> bool:
         """Whether the primitive belongs to a clone or a bundle."""
         return any(parent.tag != "group" for parent in self.parents)
 
-    @property
+    @cached_property
     def group(self) -> str:
         """The id of the enclosing group, or ""."""
         return next((parent.id for parent in self.parents if parent.tag == "group"), "")
 
-    @property
+    @cached_property
     def is_helper(self) -> bool:
         """The value of `ResourceView.is_helper`."""
         return self.kind == FENCE or self.element.get("type") in ("ping", "pingd")
 
-    @property
+    @cached_property
     def kind(self) -> str:
         """The value of `ResourceView.kind`."""
         if self.element.get("type") in FLOATING_IPV4_AGENTS:
@@ -58,7 +60,12 @@ class ConfiguredPrimitive:
 
 def list_primitives(cib: Cib) -> list[ConfiguredPrimitive]:
     """Return all primitives in configuration order."""
-    return list(_walk(cib.resources, ()))
+    return list(_read_section(cib.resources))
+
+
+@cache_by_identity(4)
+def _read_section(resources: Element) -> tuple[ConfiguredPrimitive, ...]:
+    return tuple(_walk(resources, ()))
 
 
 def _walk(container: Element, parents: tuple[Element, ...]) -> Iterator[ConfiguredPrimitive]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from itertools import groupby, pairwise
 from math import inf
 from typing import Final, NamedTuple
@@ -12,6 +12,7 @@ from hasim.replay.history.timeline import WEBSITE, BanInterval, OutageInterval, 
 from hasim.replay.history.timeline_steps import TimelineStep
 from hasim.replay.log.verbs import get_verb_specs
 from hasim.views.cluster import ClusterView
+from hasim.views.timeline_cache import cache_for_timeline
 from hasim.views.timeline_series import (
     LOST_STATES,
     ClientSeries,
@@ -185,6 +186,8 @@ class ServiceBlock(NamedTuple):
 
     def crop(self, start: float, end: float) -> ServiceBlock:
         """Return the history from `start` as it was known at `end`."""
+        if (start, end) == (-inf, inf):
+            return self
         service, status, reason = self.client
         return self._replace(
             client=ClientSeries(service, status.crop(start, end), reason.crop(start, end)),
@@ -203,9 +206,8 @@ class ServiceBlock(NamedTuple):
         if view.client is not None and self.client.service == WEBSITE:
             # The client of a website that runs twice can still get the page.
             mismatches += self.client.get_state(time) == ("down" if view.client.served else "served")
-        resources = {resource.id: resource for resource in view.resources}
         for lane in self.lanes:
-            if shown := resources.get(lane.resource):
+            if shown := view.resources_by_id.get(lane.resource):
                 is_running = lane.role.get(time) not in ("", "workers")
                 mismatches += is_running != (lane.node in shown.running)
                 mismatches += lane.fail_count.get(time) != shown.fail_counts.get(lane.node, 0)
@@ -237,7 +239,8 @@ def list_affected_services(
     return sorted(names - {""}) or [""]  # "" stands for the block of a cluster without resources.
 
 
-def build_board_blocks(timeline: Timeline, selected: str, since: float, until: float = inf) -> tuple[ServiceBlock, ...]:
+@cache_for_timeline
+def build_board_blocks(timeline: Timeline, selected: str, since: float, until: float) -> tuple[ServiceBlock, ...]:
     """Return the blocks of a page of the Board, on which a fence device has one only while it is selected."""
     services = set(list_affected_services(timeline, selected, since, until)) - timeline.fence_devices
     services |= _find_selected_devices(timeline, selected)
@@ -279,7 +282,6 @@ def build_blocks(
     members = _group_by_service(timeline, resources)
     failures = _find_failures(timeline, since, until)
     ranking = _rank_primitives(timeline, selected)
-    states = {node: build_states(timeline, node) for node in timeline.nodes}
     used = failures | _find_used_lanes(timeline, since)
     is_single = len(members) == 1
     steps = _select_steps(timeline, since, until)
@@ -300,8 +302,8 @@ def build_blocks(
         unplaced = set()  # The first block has taken them.
         has_every_node = is_single or service in failed or _is_only_service_of_small_cluster(timeline, service)
         visited = {node for name, node in used if name == primitive}
-        nodes = set(states) if has_every_node else concerned | visited
-        lanes = [] if service in followers else _build_lanes(timeline, primitive, others, nodes, failures, states)
+        nodes = set(timeline.nodes) if has_every_node else concerned | visited
+        lanes = [] if service in followers else _build_lanes(timeline, primitive, others, nodes, failures)
 
         client = _build_strip(timeline, service, is_single=is_single)
         downtime, duplicated = accumulate_downtime(timeline, client)
@@ -330,15 +332,14 @@ def _build_lanes(
     others: Sequence[str],
     nodes: Collection[str],
     failures: Collection[tuple[str, str]],
-    states: Mapping[str, StepSeries[str]],
 ) -> list[Lane]:
     """Return the lanes of a primitive on `nodes`, and those of the `others` in its service where they failed."""
     lanes = []
-    for node, state in states.items():
+    for node in timeline.nodes:
         names = [name for name in others if (name, node) in failures]
         if node in nodes:
             names.append(primitive)
-        lanes += [_build_lane(timeline, name, node, state) for name in sorted(names)]
+        lanes += [_build_lane(timeline, name, node) for name in sorted(names)]
     return lanes
 
 
@@ -408,6 +409,7 @@ def _group_by_service(timeline: Timeline, resources: Collection[str]) -> dict[st
     return members
 
 
+@cache_for_timeline
 def accumulate_downtime(timeline: Timeline, client: ClientSeries) -> tuple[StepSeries[float], StepSeries[float]]:
     """Return the running totals of a strip in seconds. See `ServiceBlock.downtime` and `ServiceBlock.duplicated`."""
     resource = timeline.configuration.website if client.service == WEBSITE else client.service
@@ -449,8 +451,9 @@ def _rank_primitives(timeline: Timeline, selected: str) -> list[str]:
     return [name for name in names if name in timeline.primitives]
 
 
-def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[str]) -> Lane:
-    """Return the history of a primitive on a node. `state` is the history of the node itself."""
+@cache_for_timeline
+def _build_lane(timeline: Timeline, resource: str, node: str) -> Lane:
+    """Return the history of a primitive on a node."""
     thresholds = [(row.threshold, row.start, row.end) for row in timeline.thresholds if row.resource == resource]
     bans = [(True, row.start, row.end) for row in timeline.bans if (row.resource, row.node) == (resource, node)]
     counts = [row for row in timeline.fail_counts if row.resource == resource and row.node == node]
@@ -463,6 +466,6 @@ def _build_lane(timeline: Timeline, resource: str, node: str, state: StepSeries[
         fail_count=StepSeries.from_changes(initial_count, [(row.time, row.fail_count) for row in counts]),
         threshold=StepSeries.from_intervals(thresholds, timeline.start, default=0),
         is_banned=StepSeries.from_intervals(bans, timeline.start, default=False),
-        state=state,
+        state=build_states(timeline, node),
         expiries=tuple(row.time for row in counts if row.cause == "expired"),
     )

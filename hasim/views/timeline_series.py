@@ -17,6 +17,7 @@ from hasim.replay.history.timeline import WEBSITE, NodeStateInterval, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 from hasim.views.states import NODE_STATES, StateStyle
+from hasim.views.timeline_cache import cache_for_timeline
 
 LANE_STATES: Final = {**NODE_STATES, "unfenced": StateStyle("plot.unfenced", "error", "solid")}
 """The states of a node in the timeline."""
@@ -95,7 +96,7 @@ class StepSeries[V]:
 
     def crop(self, start: float, end: float) -> Self:
         """Keep the changes up to `end`, beginning with the one that is in effect just before `start`."""
-        if len(self.changes) == 1:
+        if len(self.changes) == 1 or (start == -inf and self.changes[-1][0] <= end):
             return self
         first = max(self._count_changes(start - _EPSILON_SECONDS) - 1, 0)
         return type(self)(self.changes[first : self._count_changes(end)])
@@ -234,12 +235,15 @@ def list_by_importance(timeline: Timeline) -> list[str]:
 
 def find_service(timeline: Timeline, resource: str) -> str:
     """Return the service that a resource belongs to, or the resource itself if it has no clients or was deleted."""
+    members = timeline.configuration.members.get(resource, ())
+    return _index_services(timeline).get(members[0], resource) if members else resource
+
+
+@cache_for_timeline
+def _index_services(timeline: Timeline) -> dict[str, str]:
+    """Return the service of each primitive that has clients."""
     configuration = timeline.configuration
-    primitives = set(configuration.members.get(resource, ()))
-    for service in configuration.services:
-        if primitives.intersection(configuration.members[service]):
-            return service
-    return resource
+    return {name: service for service in reversed(configuration.services) for name in configuration.members[service]}
 
 
 def _choose_strip(timeline: Timeline, resource: str) -> str:
@@ -257,6 +261,7 @@ def _choose_strip(timeline: Timeline, resource: str) -> str:
     return WEBSITE if has_website and service == configuration.website else service
 
 
+@cache_for_timeline
 def build_client_series(timeline: Timeline, resource: str = "") -> ClientSeries:
     """Return when the service of a resource was up or down, and why. The default is that of `choose_resource`."""
     configuration = timeline.configuration
@@ -324,6 +329,7 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     return placement.combine(has_workers, find_role)
 
 
+@cache_for_timeline
 def build_states(timeline: Timeline, node: str) -> StepSeries[str]:
     """Return the states of a node, which are the keys of `LANE_STATES`. See `NodeStateReader`."""
     periods = _combine_states(timeline, node).list_periods()
@@ -375,6 +381,7 @@ def build_placement_series(timeline: Timeline) -> dict[str, StepSeries[Placement
     return {name: build_placement(timeline, name) for name in timeline.primitives}
 
 
+@cache_for_timeline
 def build_placement(timeline: Timeline, primitive: str) -> StepSeries[PlacementSegment]:
     """Return the placement of one primitive over time."""
     intervals = [row for row in timeline.placement if row.resource == primitive]

@@ -14,6 +14,7 @@ from hasim.session import Session
 from hasim.simulator.linux.process import Process
 from hasim.simulator.stack.faults.kill_commands import find_kill_targets
 from hasim.simulator.stack.faults.targets import find_fault_target
+from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
@@ -76,6 +77,7 @@ def choose_move_target(session: Session, resource: str) -> str:
     status = session.view()
     resources = build_cluster_view(session).resources
     members = [item for item in resources if resource in (item.id, *item.parents)]
+    failed = [item for item in resources if item.fail_counts]
 
     def rank(node: str) -> tuple[int, ...]:
         """Return the drawbacks of a node, the most serious first."""
@@ -84,7 +86,7 @@ def choose_move_target(session: Session, resource: str) -> str:
             status is None or status.nodes.get(node) != "online",
             any(item.has_reached_threshold(node) for item in members),
             any(node in item.banned for item in members),
-            any(item.has_reached_threshold(node) for item in resources),  # A colocated resource could not follow.
+            any(item.has_reached_threshold(node) for item in failed),  # A colocated resource could not follow.
             sum(item.fail_counts.get(node, 0) for item in members),
         )
 
@@ -100,7 +102,7 @@ def choose_move_target(session: Session, resource: str) -> str:
 @lru_cache(maxsize=32)
 def _can_force(current: SchedulerInput, name: str, target: str) -> bool:
     """Return whether the scheduler would obey a move that also bans a resource from where it is."""
-    resource = current.decision.cluster.resource(name)
+    resource = unpack_cached(current.cib, current.now, current.timezone).resource(name)
     if resource is None:
         return False
     sources = [node.name for node in resource.active_on if is_placed(resource, node.name)]

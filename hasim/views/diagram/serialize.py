@@ -66,11 +66,12 @@ def serialize_view(view: cluster.ClusterView, lang: str, stopped: Sequence[clust
     # Without quorum everything stops, so a stopped fence device or ping resource is not worth listing.
     has_quorum = any(node.quorate for node in view.nodes)
     inactive = [resource for resource in view.inactive if has_quorum or not resource.is_helper]
+    positions = {item.id: position for position, item in enumerate(view.resources)}
     return {
         "time": view.time,
         "clock": view.clock,
         "inventory": _serialize_inventory(view) if view.has_status else None,
-        "nodes": [_serialize_node(view, node, stopped, lang) for node in view.nodes],
+        "nodes": [_serialize_node(view, node, stopped, positions, lang) for node in view.nodes],
         **serialize_mechanisms(view, lang),
         "client": _serialize_client(view.client, lang) if view.client else None,
         "inactive": [_serialize_inactive(resource, lang) for resource in inactive],
@@ -85,10 +86,13 @@ def _serialize_inventory(view: cluster.ClusterView) -> InventoryData:
 
 
 def _serialize_node(
-    view: cluster.ClusterView, node: cluster.NodeView, stopped: Sequence[cluster.InstanceView], lang: str
+    view: cluster.ClusterView,
+    node: cluster.NodeView,
+    stopped: Sequence[cluster.InstanceView],
+    positions: dict[str, int],
+    lang: str,
 ) -> NodeData:
     """Serialize the card of a node, with its instances and the `stopped` ones that last ran on it."""
-    positions = {item.id: position for position, item in enumerate(view.resources)}
     resources = [_serialize_instance(instance, positions, lang) for instance in view.instances if instance.node is node]
     has_resources = bool(resources)
     for instance in stopped:
