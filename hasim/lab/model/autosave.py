@@ -347,7 +347,8 @@ def restore_branches(
     no_checksums = [""] * len(undone)
     for data, checksum in zip(inputs, (*contents.checksums, *no_checksums), strict=False):
         try:
-            current.apply({**data, CHECKSUM_KEY: checksum})
+            with current._sample_inputs():  # Otherwise the Board's timeline would replay each input again.
+                current.apply({**data, CHECKSUM_KEY: checksum})
             if not current._size.allows(len(inputs)):
                 raise SessionSizeError(translate("session.too_large", lang))
         except Exception as error:

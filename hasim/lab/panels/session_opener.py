@@ -49,7 +49,8 @@ class SessionOpener:
         self._buttons.layout.display = "none"
         started_at, spent = monotonic(), loader.spent_steps
         try:
-            loader.advance(max(steps, PAUSE_STEPS), self._show_progress)
+            with loader.session._sample_inputs():  # Otherwise the Board's timeline would replay each input again.
+                loader.advance(max(steps, PAUSE_STEPS), self._show_progress)
         except ReplayError as error:
             if not loader.done:
                 raise

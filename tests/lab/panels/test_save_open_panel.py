@@ -6,6 +6,7 @@ import re
 from base64 import b64decode
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -16,6 +17,7 @@ from hasim.lab import Board, import_cluster, kernel, open_playground
 from hasim.lab.notebook import PAGE
 from hasim.lab.panels import session_opener
 from hasim.replay.files.share_link import decode_link
+from hasim.replay.log.steps import apply_input
 from hasim.session import Session
 from tests.lab.board_inspection import get_items
 from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
@@ -261,6 +263,15 @@ def test_long_file_in_the_playground_offers_the_rest(
     _, buttons = playground.widget.children[0].children
     buttons.children[button].click()
     assert (len(playground.board.session.history), buttons.layout.display) == (steps, "none")
+
+
+def test_opened_file_is_simulated_once(board: Board, monkeypatch: pytest.MonkeyPatch) -> None:
+    simulate = Mock(wraps=apply_input)
+    text = dump_waits(10)
+    monkeypatch.setattr("hasim.replay.log.steps.apply_input", simulate)
+    open_panel(board, "save")._on_upload(text.encode())
+    assert board.session.replay.timeline().end == 50
+    assert simulate.call_count == 10
 
 
 def test_replay_pauses_again_if_the_rest_costs_far_more(monkeypatch: pytest.MonkeyPatch) -> None:
