@@ -5,6 +5,7 @@ The schemas of conditions are derived from the signatures of their functions. On
 
 from __future__ import annotations
 
+from annotationlib import Format
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from functools import cache
@@ -200,7 +201,8 @@ def _describe_action(verb: VerbSpec) -> Schema:
 
 
 def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
-    return [each for each in signature(function).parameters.values() if each.name not in ("self", "session")]
+    parameters = signature(function, annotation_format=Format.STRING).parameters
+    return [each for each in parameters.values() if each.name not in ("self", "session")]
 
 
 def _describe_arguments(function: Callable[..., object], **overrides: Schema) -> Schema:
