@@ -24,22 +24,10 @@ from hasim.course.lessons.notebooks import resolve_lesson_language
 from hasim.course.lessons.selections import list_incident_ids
 from hasim.i18n import LANGUAGES
 from tests.support import ROOT, conformance
+from tests.support.public_names import PUBLIC_MODULES, list_public_names
 
 DOCS = ROOT / "docs"
 MAX_PAGES = 50
-PUBLIC_MODULES = (
-    "session",
-    "cluster",
-    "lab",
-    "course",
-    "importers",
-    "analysis",
-    "explain",
-    "explain.remedies",
-    "views.animation",
-    "simulator.stack.agents",
-    "core.scheduler",
-)
 
 
 @pytest.mark.slow
@@ -69,11 +57,6 @@ def test_pages_belong_to_known_sections_and_appear_in_menu() -> None:
     }
     menu = (DOCS / "index.md").read_text(encoding="utf-8")
     assert [name for name in names if not re.search(rf"(?m)(^|<){name}>?$", menu)] == ["index"]
-
-
-def list_public_names() -> list[str]:
-    """Return the qualified names that the public packages export."""
-    return [f"hasim.{module}.{name}" for module in PUBLIC_MODULES for name in import_module(f"hasim.{module}").__all__]
 
 
 def list_api_entries() -> list[str]:
