@@ -59,7 +59,8 @@ class TrialError(Exception):
         """Describe what was tested, what was observed, its cause if known, and what to do next."""
         events = translate("trial.then", lang).join(event.describe(lang) for event in self.step.events)
         cause = self._diagnose(lang)
-        is_explained = cause and self.key in ("unserved", "restless", "down")  # Their advice only says where to look.
+        # The advice for these keys only says where to look.
+        is_explained = cause and self.key in ("unserved", "restless", "down", "not-restarted")
         sentences = [
             translate("trial.events", lang, events=events) if events else "",
             translate(f"trial.{self.key}", lang, **self._fields),

@@ -124,7 +124,7 @@ def test_cleanup_that_the_task_asks_for_is_not_given_away() -> None:
 @pytest.mark.parametrize("count", [1, 2])
 def test_repeated_command_on_the_wrong_node_is_named(count: int) -> None:
     hint = run_commands("failover/kill-node2", *["node1# pkill -9 httpd"] * count).check().hint
-    assert hint == "You ran `pkill -9 httpd`, but not on node2, which needs it."
+    assert hint == "You ran `pkill -9 httpd`, but not on node2, where it would help."
 
 
 def test_kill_ends_a_process_that_the_monitor_does_not_watch() -> None:
