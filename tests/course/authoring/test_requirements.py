@@ -78,3 +78,13 @@ def test_own_lesson_builds_with_a_warning(tmp_path: Path, capsys: pytest.Capture
     assert main(["build", str(source)]) == 0
     assert "week3.md:4: warning: nothing shows" in capsys.readouterr().err
     assert source.with_suffix(".ipynb").exists()
+
+
+def test_failed_solution_is_reported_with_the_reason_for_the_placement() -> None:
+    move = """
+        text = "Move the website."
+        solution = "crm configure location there web 100: node2"
+        goals.runs = { resource = "httpd", on = "node2" }
+    """
+    with pytest.raises(TableError, match=r"(?s)does not meet these goals.*\nWhy: httpd runs on node1.*stickiness"):
+        verify(move)

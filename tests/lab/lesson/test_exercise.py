@@ -157,6 +157,19 @@ def cell(name: str, lang: str = "en") -> ExercisePanel:
     return exercise(name, lang=lang)
 
 
+@pytest.mark.parametrize(("tools", "command"), [("crm", "crm resource"), ("pcs", "pcs resource")])
+def test_feedback_quotes_a_quiz_in_its_edition(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, tools: str, command: str
+) -> None:
+    monkeypatch.setenv("HASIM_TOOLS", tools)
+    panel = cell("failover/one-more")
+    panel.select("node2")
+    panel.check()
+    monkeypatch.delenv("HASIM_TOOLS")  # The instructor's computer does not know the edition.
+    for text in (panel.session.dumps(), RECORD.get_attempt(identify_attempt(panel.exercise))):
+        assert command in grade_session("hanako", text).question
+
+
 @pytest.mark.parametrize("is_connected", [True, False])
 def test_each_exam_number_keeps_its_own_work(folder: Path, monkeypatch: pytest.MonkeyPatch, is_connected: bool) -> None:
     def open_task(number: int) -> ExercisePanel:
