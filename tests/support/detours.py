@@ -138,7 +138,7 @@ class Walk:
         for index, cell in list(enumerate(self.cells))[self.place.index + 1 :]:
             if cell.header or outcome.reset:
                 return
-            if cell.has_own_board or cell.kind == "exercise":
+            if not cell.uses_lesson_cluster or cell.kind == "exercise":
                 continue
             if not self.is_project:
                 self._enter(index, outcome)

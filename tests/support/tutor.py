@@ -175,9 +175,12 @@ def run_answers(answers: Sequence[Answer]) -> None:
 
 
 def follow_answer(answer: Answer) -> list[str]:
-    """Return what goes wrong in the later cells after a step has passed without a warning."""
+    """Return what goes wrong in the later cells after a step has passed without a warning. A reset counts too."""
     outcome = take_detour(find_place(answer.task, answer.tools), "answer", list_inputs(answer))
-    return outcome.problems if outcome and not outcome.warnings else []
+    assert outcome, f"{answer} does not pass"
+    if outcome.warnings:
+        return []
+    return [*outcome.problems, f"reset: {outcome.reset}"] if outcome.reset else outcome.problems
 
 
 def main(command: str, subject: str, *names: str) -> None:

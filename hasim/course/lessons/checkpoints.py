@@ -57,8 +57,9 @@ class RecordedCell:
     @property
     def uses_lesson_cluster(self) -> bool:
         """Whether the cell starts from the state that the previous cell left."""
-        is_export = self.source.strip() == "export_project()"  # It reads another lesson's notebook.
-        return not (self.header or self.has_own_board or is_export)
+        # One reads another lesson's notebook, and the other shows a form for the learner's own configuration.
+        is_unrelated = self.source.strip() in ("export_project()", "import_cluster()")
+        return not (self.header or self.has_own_board or is_unrelated)
 
 
 def get_builtin_path(lesson: str, tools: str) -> Path:

@@ -100,8 +100,9 @@ def test_fail_count_without_a_resource_covers_all() -> None:
     assert ConditionChecker(session, "en").evaluate({"fail_count": 0}).text == "The fail count of ping on node1 is 1."
 
 
-def test_export_of_the_project_leaves_the_lessons_cluster_alone() -> None:
+def test_export_and_import_leave_the_lessons_cluster_alone() -> None:
     assert not RecordedCell("export", "export_project()", []).uses_lesson_cluster
+    assert not RecordedCell("yours", "import_cluster()", []).uses_lesson_cluster
 
 
 @pytest.mark.slow

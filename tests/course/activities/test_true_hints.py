@@ -145,3 +145,45 @@ def test_attempt_from_before_a_stricter_simulator_keeps_its_points(name: str, re
     session = Session.loads(old.setup.create_session(name=name).dumps())
     grade = grade_session("", play(TaskAttempt(old, session), answer).session.dumps())
     assert grade.points == grade.max_points
+
+
+def list_unmet_goals(attempt: TaskAttempt) -> list[str]:
+    return [text for text, is_met in attempt.check().goals if not is_met]
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "answer", "goal"),
+    [
+        (
+            "storage/nfs",
+            [
+                "pcs resource create nfs nfsserver nfs_shared_infodir=/srv/data/info --group store --before fs",
+                (
+                    "pcs resource create share exportfs directory=/srv/data/share clientspec=192.168.0.0/24 fsid=1"
+                    " --group store --before vip"
+                ),
+            ],
+            "the state of the NFS server is on the shared disk",
+        ),
+        (
+            "storage/write",
+            {
+                "at": "node1",
+                "run": "scp /srv/web/news node2:/srv/web/; mkfs.xfs /dev/sdc && mount /dev/sdc /srv/web",
+            },
+            "no stray copy is left",
+        ),
+    ],
+)
+def test_mount_does_not_hide_a_file_from_a_goal(name: str, answer: Any, goal: str) -> None:
+    attempt = play(load_task(name), answer)
+    assert not any(step.result.exit for step in attempt.session.history)
+    assert goal in list_unmet_goals(attempt)
+
+
+@pytest.mark.exhaustive
+def test_missing_page_is_a_cause_that_remains() -> None:
+    attempt = load_task("incidents/after-housekeeping")
+    play(attempt, attempt.exercise.variant["wrong"]["file-only"])
+    assert list_unmet_goals(attempt)[0].startswith("every cause is removed")

@@ -40,6 +40,10 @@ def test_answer_gets_its_verdict(name: str, key: str) -> None:
     case = ANSWERS[name][key]
     result = evaluate(name, case["steps"])
     assert result, result.hint
+    if "caution" in case:
+        (warning,) = result.warnings
+        assert case["caution"] in warning
+        return
     if "harm" not in case:
         assert all("fine in a test" in warning for warning in result.warnings)  # Some answers try a failover.
         return
