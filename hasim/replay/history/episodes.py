@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from hasim.core.cib import Cib
 from hasim.core.cib.score import format_score
@@ -182,7 +182,13 @@ class Episode:
 
     def select[RecordT: EventRecord](self, *types: type[RecordT]) -> list[RecordT]:
         """Return the records of these types."""
-        return [record for record in self.records if isinstance(record, types)]
+        if types not in self._selections:
+            self._selections[types] = [record for record in self.records if isinstance(record, types)]
+        return list(self._selections[types])
+
+    @cached_property
+    def _selections(self) -> dict[tuple[type, ...], list[Any]]:
+        return {}
 
     def find_triggers(self, outcome: Outcome) -> list[Effect]:
         """Return the triggers that the scheduler knew of when it decided on an outcome, and had not yet acted on.

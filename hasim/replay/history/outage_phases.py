@@ -5,9 +5,10 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import chain, pairwise
-from operator import attrgetter
+from itertools import chain, groupby, pairwise
+from operator import attrgetter, itemgetter
 from typing import Final
+from weakref import WeakKeyDictionary
 
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import KILLS, QUIET_MS, Episode
@@ -28,6 +29,7 @@ _SCHEDULER_EVENTS: Final = (
     records.CleanupRecord,
 )
 """The events after which the cluster is at work until it has computed a transition."""
+_ACTIVITY_CHANGES: Final[WeakKeyDictionary[Episode, list[tuple[int, str]]]] = WeakKeyDictionary()
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +124,9 @@ def _measure_activities(episodes: Sequence[Episode], start_ms: int, end_ms: int)
     """Return the milliseconds of a period that the cluster spent fencing, recovering, and waiting, by phase."""
     changes = [(start_ms, "waiting")]
     for episode in episodes:
-        changes += _list_activities(episode)
+        activities = _list_activity_changes(episode)
+        first = max(bisect_right(activities, start_ms, key=itemgetter(0)) - 1, 0)
+        changes += activities[first : bisect_right(activities, end_ms, key=itemgetter(0))]
     changes.append((end_ms, ""))
 
     lengths_ms = {"fencing": 0, "recovery": 0, "waiting": 0}
@@ -159,14 +163,15 @@ def _is_planned(episode: Episode, primitives: Collection[str], start_ms: int) ->
         is_failure = trigger.category in _FAILURE_CATEGORIES or trigger.kind in KILLS
         if is_failure and trigger.time == start_ms:
             return False
-    # Find the DCs whose transition at `start_ms` has an action for the primitives.
-    acting_dcs = set()
-    for record in episode.select(records.TransitionRecord, records.TransitionEndRecord):
-        if record.time <= start_ms and _acts_on(record, primitives):
-            acting_dcs.add(record.node)
-        elif record.time < start_ms:  # That DC's transition has ended or was replaced.
-            acting_dcs.discard(record.node)
-    return bool(acting_dcs)
+    # Look for a DC whose transition at `start_ms` has an action for the primitives.
+    idle_dcs = set()
+    transitions = episode.select(records.TransitionRecord, records.TransitionEndRecord)
+    for record in reversed(transitions[: bisect_right(transitions, start_ms, key=attrgetter("time"))]):
+        if record.node not in idle_dcs and _acts_on(record, primitives):
+            return True
+        if record.time < start_ms:  # That DC's earlier transitions have ended or were replaced.
+            idle_dcs.add(record.node)
+    return False
 
 
 def _find_plan_triggers(episode: Episode, primitives: Collection[str], start_ms: int) -> list[Effect]:
@@ -245,6 +250,13 @@ def _get_lost_node(record: EventRecord) -> str:
     if isinstance(record, records.FenceSuccessRecord) and record.action != "on":
         return record.target
     return ""
+
+
+def _list_activity_changes(episode: Episode) -> list[tuple[int, str]]:
+    """Return when each activity of an episode began. All of its outages share the result."""
+    if episode not in _ACTIVITY_CHANGES:
+        _ACTIVITY_CHANGES[episode] = [next(run) for _, run in groupby(_list_activities(episode), itemgetter(1))]
+    return _ACTIVITY_CHANGES[episode]
 
 
 def _list_activities(episode: Episode) -> Iterator[tuple[int, str]]:
