@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
 from hasim.core.cib import Cib, CibError
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
@@ -55,6 +56,11 @@ def measure_size(cluster: WorkingSet) -> int:
     return len(cluster.nodes) * sum(1 for _ in cluster.leaves())
 
 
+@cache_by_identity(4)
+def _get_decisions(_cib: Cib) -> dict[object, Decision]:
+    return {}
+
+
 @dataclass(frozen=True, slots=True)
 class WhatIfScheduler:
     """A scheduler for evaluating hypothetical edits to a CIB. `now` is in epoch seconds."""
@@ -66,8 +72,20 @@ class WhatIfScheduler:
     sanitized: bool = False
 
     def schedule(self, *edits: CibEdit, explain: bool = False) -> Decision:
-        """Apply the edits and run the scheduler. The edited CIB is the decision's ``cluster.cib``."""
-        cib = compose_edits(*edits)(self.cib)
+        """Apply the edits and run the scheduler. The edited CIB is the decision's ``cluster.cib``.
+
+        The decision without edits is shared by the explanations of all resources, and must not be modified.
+        """
+        if edits:
+            return self._decide(compose_edits(*edits)(self.cib), explain=explain)
+        decisions = _get_decisions(self.cib)
+        key = self.now, self.zone, self.policy, self.sanitized, explain
+        if key not in decisions:
+            decisions.clear()  # The CIB of an idle cluster lasts while the time passes.
+            decisions[key] = self._decide(self.cib, explain=explain)
+        return decisions[key]
+
+    def _decide(self, cib: Cib, *, explain: bool) -> Decision:
         return schedule(cib, self.now, explain=explain, policy=self.policy, zone=self.zone, sanitized=self.sanitized)
 
     def try_schedule(self, *edits: CibEdit, explain: bool = False) -> Decision | None:
