@@ -1,6 +1,6 @@
 """Measure click latency and typing latency of the Board in JupyterLab, using Chromium.
 
-python benchmarks/click_latency.py [--clicks N] [--memory N]
+python benchmarks/click_latency.py [--clicks N] [--memory N] [--tutorial]
 
 Each action is timed on the tutorial cluster and on 16 nodes with 100 resources, and then undone. The time from the
 click to the first changed frame is split into three phases: until the step starts in the kernel, until the kernel sends
@@ -127,7 +127,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clicks", type=int, default=12, help="clicks per action (a third as many on 16 nodes)")
     parser.add_argument("--memory", type=int, default=0, help="additional clicks for measuring memory growth")
+    parser.add_argument("--tutorial", action="store_true", help="leave out the large cluster")
     args = parser.parse_args()
+    clusters = {"tutorial": CLUSTERS["tutorial"]} if args.tutorial else CLUSTERS
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         (folder / "work").mkdir()
@@ -135,7 +137,7 @@ def main() -> None:
             browser.serve_lab(folder / "work", folder / "settings") as server,
             browser.open_page(folder / "chromium", 1366, 680) as page,
         ):
-            for index, (title, (cell, target)) in enumerate(CLUSTERS.items()):
+            for index, (title, (cell, target)) in enumerate(clusters.items()):
                 browser.write_notebook(server.folder / "en" / f"{index}.ipynb", cell, TRACE_CELL, BASELINE_CELL)
                 browser.open_notebook(page, server, f"en/{index}.ipynb")
                 browser.run_all(page)
@@ -201,12 +203,13 @@ def report(title: str, clicks: list[dict[str, float]], steps: list[list[float]],
         for click, (start, sent) in zip(clicks, steps, strict=True)
     ]
     total, before, within, after = map(statistics.median, zip(*rows, strict=True))
+    plot = statistics.median(click["plot"] for click in clicks)
     print(
         f"  {title:10} median {total:4.0f} ms, maximum {max(rows)[0]:4.0f} ms of {len(rows)}, "
         f"{total / baseline:.1f} times the baseline "
         f"(request {before:.0f}, kernel {within:.0f}, render {after:.0f}), "
         f"blank frames {sum(click['blank'] for click in clicks):.0f}, "
-        f"plot {statistics.median(click['plot'] for click in clicks):.0f} ms",
+        f"plot {plot:.0f} ms, {plot / baseline:.1f} times the baseline",
         flush=True,
     )
 
