@@ -10,8 +10,10 @@ from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions, get_tab
 from hasim.course.variants import Table
 from hasim.i18n import translate
 from hasim.lab.board import Board
-from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_answered_revision
+from hasim.lab.lesson.exercise_controller import FeedbackLevel
+from hasim.lab.lesson.exercise_panel import ExercisePanel
 from hasim.lab.lesson.project_panel import ProjectPanel
+from hasim.lab.lesson.recorded_attempts import find_answered_revision
 
 
 def exercise(

@@ -22,7 +22,9 @@ from hasim.export.markdown import render_markdown
 from hasim.i18n import translate
 from hasim.i18n.display import format_downtime_parts, format_duration
 from hasim.lab.board import Board
-from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, find_saved_revision
+from hasim.lab.lesson.exercise_controller import FeedbackLevel
+from hasim.lab.lesson.exercise_panel import ExercisePanel
+from hasim.lab.lesson.recorded_attempts import find_saved_revision
 from hasim.lab.lesson.task_card import format_inputs, render_inputs
 from hasim.lab.notebook import display_markdown, is_unattended
 from hasim.lab.record import RECORD

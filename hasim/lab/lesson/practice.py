@@ -11,7 +11,8 @@ from hasim.course.lessons.registry import get_exercise, list_ids
 from hasim.course.lessons.selections import select_reviews
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_autosave_folder
-from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel
+from hasim.lab.lesson.exercise_controller import FeedbackLevel
+from hasim.lab.lesson.exercise_panel import ExercisePanel
 from hasim.lab.lesson.incident import IncidentPanel
 from hasim.lab.lesson.on_call import recommend_incident
 from hasim.lab.notebook import display_output

@@ -9,7 +9,7 @@ from hasim.course.lessons.notebooks import language
 from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.course.questions.quiz import Question
 from hasim.i18n import join_sentences, translate
-from hasim.lab.lesson.exercise_panel import find_answered_revision, get_first_answer, keep_first_answer
+from hasim.lab.lesson.recorded_attempts import find_answered_revision, get_first_answer, keep_first_answer
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (
     Card,

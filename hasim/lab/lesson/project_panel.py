@@ -8,7 +8,9 @@ from hasim.course.activities.task import Task
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.lesson.acceptance import AcceptancePlayer, render_conclusion, render_results, summarize_results
-from hasim.lab.lesson.exercise_panel import ExercisePanel, hash_attempts, identify_attempt
+from hasim.lab.lesson.exercise_panel import ExercisePanel
+from hasim.lab.lesson.recorded_attempts import identify_attempt
+from hasim.lab.lesson.saved_result import hash_attempts
 from hasim.lab.notebook import wait_for_delivery
 from hasim.lab.record import RECORD
 from hasim.lab.widgets.card import (

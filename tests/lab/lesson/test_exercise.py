@@ -13,7 +13,9 @@ from hasim.export.report import render_report
 from hasim.i18n import translate
 from hasim.lab import incident
 from hasim.lab.lesson.exercise import exercise
-from hasim.lab.lesson.exercise_panel import ExercisePanel, get_first_answer, identify_attempt, parse_result
+from hasim.lab.lesson.exercise_panel import ExercisePanel
+from hasim.lab.lesson.recorded_attempts import get_first_answer, identify_attempt
+from hasim.lab.lesson.saved_result import parse_result
 from hasim.lab.model import autosave
 from hasim.lab.model.branches import BranchSet
 from hasim.lab.panels.events import iter_event_rows

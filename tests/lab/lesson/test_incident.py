@@ -14,8 +14,8 @@ from hasim.course.lessons.selections import list_incident_ids
 from hasim.export.markdown import render_markdown
 from hasim.lab import exercise, incident, on_call, practice
 from hasim.lab.dock import DOCK
-from hasim.lab.lesson.exercise_panel import identify_attempt
 from hasim.lab.lesson.incident import IncidentPanel
+from hasim.lab.lesson.recorded_attempts import identify_attempt
 from hasim.lab.magics import shell
 from hasim.lab.model import autosave
 from hasim.lab.panels.shortcuts import HANDLED_KEYS

@@ -18,9 +18,11 @@ from hasim.course.learner.spaced_repetition import (
 from hasim.course.lessons.selections import AFTER, BEFORE, PHASES, build_test
 from hasim.export.markdown import render_code_spans
 from hasim.i18n import translate
-from hasim.lab.lesson.exercise_panel import ExercisePanel, FeedbackLevel, get_first_answer, identify_attempt
+from hasim.lab.lesson.exercise_controller import FeedbackLevel
+from hasim.lab.lesson.exercise_panel import ExercisePanel
 from hasim.lab.lesson.practice import practice
 from hasim.lab.lesson.pre_post_test import short_test
+from hasim.lab.lesson.recorded_attempts import get_first_answer, identify_attempt
 from hasim.lab.model import autosave
 from hasim.lab.record import RECORD
 

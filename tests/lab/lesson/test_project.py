@@ -12,8 +12,8 @@ from hasim.course.activities.factory import build_activity
 from hasim.course.goals.queries import measure_downtime
 from hasim.course.lessons.project import build_sample_project
 from hasim.course.lessons.registry import get_table, load_step
-from hasim.lab.lesson.exercise_panel import identify_attempt
 from hasim.lab.lesson.project_panel import ProjectPanel
+from hasim.lab.lesson.recorded_attempts import identify_attempt
 from hasim.lab.lesson.step import StepPanel
 from hasim.lab.record import RECORD
 from hasim.replay.log.inputs import SOLUTION_KEY
