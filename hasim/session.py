@@ -72,6 +72,7 @@ from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
 from hasim.simulator.stack.support.settings import format_setting_warnings
 from hasim.simulator.tools.equivalents.verbs import CRM
 from hasim.simulator.tools.runtime.shell_runner import CommandResult
+from hasim.util.garbage_collection import collect_rarely
 from hasim.views.graph_export import flatten_attributes
 
 if TYPE_CHECKING:
@@ -310,7 +311,8 @@ class Session(Replay):
         session._restrict_mode(read_allowed_mode(paths))
         if has_addresses:
             warn_about_added_networks(config, session.world, lang)
-        warn_about_differences(config, session.world, lang)
+        with collect_rarely():
+            warn_about_differences(config, session.world, lang)
         return session
 
     # Configuration. Each method records crm or pcs commands as one undo step, or raises and records nothing.
@@ -1673,11 +1675,12 @@ class Session(Replay):
         from hasim.views.comparison import create_quorum_trial
 
         builder = AlternativeBuilder(self, [SettingChange(name, value, resource) for name, value in settings.items()])
-        for _ in builder.build():
-            pass
-        if trial := create_quorum_trial(builder):
-            for _ in trial.build():
+        with collect_rarely():
+            for _ in builder.build():
                 pass
+            if trial := create_quorum_trial(builder):
+                for _ in trial.build():
+                    pass
         return Comparison(builder, trial)
 
     @show_keywords(ComparedSettings)

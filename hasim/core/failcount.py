@@ -16,7 +16,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.element import Element
@@ -25,6 +25,9 @@ from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
+
+if TYPE_CHECKING:
+    from hasim.core.scheduler.working_set import WorkingSet
 
 FAIL_COUNT_PREFIX = "fail-count-"
 LAST_FAILURE_PREFIX = "last-failure-"
@@ -94,8 +97,11 @@ def sum_fail_counts(counts: Iterable[int]) -> int:
 def read_node_fail_counts(node_state: Element) -> dict[str, int]:
     """Return the positive fail counts that a ``node_state`` stores, expired or not, by the resource in their names."""
     pairs = node_state.find("transient_attributes", "instance_attributes")
-    if pairs is None:
-        return {}
+    return {} if pairs is None else read_set_fail_counts(pairs)
+
+
+def read_set_fail_counts(pairs: Element) -> dict[str, int]:
+    """Return the result of `read_node_fail_counts` for the set that holds a node's transient attributes."""
     by_resource: dict[str, list[int]] = {}
     for pair in pairs.children:
         attribute = parse_name(pair.get("name") or "")
@@ -154,6 +160,32 @@ def get_fail_count(
     expires = last_failure_time + resource.failure_timeout if can_expire else 0
     has_expired = effective and 0 < expires < resource.cluster.now
     return FailCount(0 if has_expired else count, last_failure_time, expires)
+
+
+def index_failure_nodes(cluster: WorkingSet) -> dict[Primitive, list[Node]]:
+    """Map primitives to the nodes on which they may have failures. Elsewhere, `get_fail_count` would find none."""
+    names = {node: " ".join(filter(_is_failure_name, node.attributes)) for node in cluster.nodes}
+    texts = [(node, text) for node, text in names.items() if text]
+    index: dict[Primitive, list[Node]] = {}
+    for leaf in cluster.leaves() if texts else ():
+        literal_start, _, _ = get_failure_name(leaf).partition(".")
+        if nodes := [node for node, text in texts if literal_start in text]:
+            index[leaf] = nodes
+    return index
+
+
+def list_reached_thresholds(cluster: WorkingSet) -> list[tuple[Primitive, Node, int]]:
+    """Return each primitive and node where the primitive's own failures have reached its threshold, and their count."""
+    return [
+        (leaf, node, count)
+        for leaf, nodes in index_failure_nodes(cluster).items()
+        for node in nodes
+        if 0 < leaf.migration_threshold <= (count := get_fail_count(leaf, node).count)
+    ]
+
+
+def _is_failure_name(name: str) -> bool:
+    return name.startswith(FAILURE_PREFIXES)
 
 
 @lru_cache(maxsize=4096)

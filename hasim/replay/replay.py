@@ -33,7 +33,6 @@ from hasim.replay.log.inputs import (
     parse_input,
     parse_session_file,
 )
-from hasim.replay.log.old_steps import StepPacker
 from hasim.replay.log.size import SessionSize, SessionSizeError, measure_work
 from hasim.replay.log.steps import (
     Step,
@@ -93,7 +92,6 @@ class Replay:
         self.name = name
         self._listeners: list[Callable[[], None]] = []
         self._group_start: int | None = None
-        self._packer = StepPacker()
         self._sampler: StateSampler | None = None
         """The sampler that runs new inputs if their timeline is likely to be needed."""
 
@@ -466,7 +464,6 @@ class Replay:
         """Yield a fork, and take over its new inputs as one undo step unless the ``with`` block raises."""
         draft = self.fork()
         draft._group_start = self._group_start
-        draft._packer = self._packer
         draft._sampler = self._sampler or self._action_sampler
         with draft.replay.undo_group():
             yield draft
@@ -522,7 +519,6 @@ class Replay:
     def _append(self, step: Step) -> Step:
         """Add a step to the history, discard the undone steps, and return the step."""
         self._state.steps.append(step)
-        self._packer.pack_oldest_recent(self._state.steps)
         self._state.undone.clear()
         self._state.undone_adoption = None
         self._notify_listeners()

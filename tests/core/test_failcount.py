@@ -6,7 +6,7 @@ import pytest
 
 from hasim.core.cib import INFINITY, Element
 from hasim.core.cib.edits.nvpairs import build_set
-from hasim.core.failcount import FailCount, get_fail_count, read_node_fail_counts, sum_fail_counts
+from hasim.core.failcount import FailCount, get_fail_count, index_failure_nodes, read_node_fail_counts, sum_fail_counts
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
@@ -20,7 +20,9 @@ def compute_fail_count(
     cluster = unpack_cluster(document, NOW, policy=policy)
     found = cluster.by_id[name]
     assert isinstance(found, Primitive)
-    return get_fail_count(found, cluster.nodes[0])
+    failures = get_fail_count(found, cluster.nodes[0])
+    assert failures == FailCount() or cluster.nodes[0] in index_failure_nodes(cluster)[found]
+    return failures
 
 
 @pytest.mark.parametrize(

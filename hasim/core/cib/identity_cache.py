@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import wraps
 from typing import Any
+from weakref import WeakKeyDictionary
 
-_CACHES: list[dict[int, Any]] = []
+_CACHES: WeakKeyDictionary[Callable[..., Any], dict[int, Any]] = WeakKeyDictionary()
 
 
 def cache_by_identity[Argument, Value](
@@ -20,7 +21,6 @@ def cache_by_identity[Argument, Value](
 
     def decorate(function: Callable[[Argument], Value]) -> Callable[[Argument], Value]:
         cache: dict[int, tuple[Argument, Value]] = {}
-        _CACHES.append(cache)
 
         @wraps(function)
         def wrapper(argument: Argument) -> Value:
@@ -31,6 +31,7 @@ def cache_by_identity[Argument, Value](
                 entry = cache[id(argument)] = argument, function(argument)
             return entry[1]
 
+        _CACHES[wrapper] = cache
         return wrapper
 
     return decorate
@@ -38,5 +39,5 @@ def cache_by_identity[Argument, Value](
 
 def clear_identity_caches() -> None:
     """Empty all identity caches, for example before measuring memory."""
-    for cache in _CACHES:
+    for cache in _CACHES.values():
         cache.clear()

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from hasim.core.cib.element import Element
+from hasim.core.cib.tree_search import select_elements
 
 _START: Final = (
     "A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c\u200d\u2070-\u218f\u2c00-\u2fef"
@@ -32,11 +33,12 @@ def is_id(text: str) -> bool:
 
 def find_invalid_ids(root: Element) -> Iterator[Element]:
     """Yield the elements whose id is invalid in every schema version."""
-    return (
-        element
-        for element in root.walk()
-        if element.tag not in FREE_FORM_ID_TAGS and not is_id(element.get("id", "_") or "")
-    )
+    return iter(_select_invalid_ids(root))
+
+
+_select_invalid_ids = select_elements(
+    lambda element: element.tag not in FREE_FORM_ID_TAGS and not is_id(element.get("id", "_") or "")
+)
 
 
 def sanitize_id(text: str) -> str:

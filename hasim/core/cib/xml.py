@@ -10,6 +10,7 @@ from xml.parsers import expat
 
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
+from hasim.core.cib.identity_cache import cache_by_identity
 
 MAX_BYTES = 64 * 1024 * 1024
 MAX_DEPTH = 200
@@ -157,5 +158,21 @@ def _write(element: Element, depth: int, indent: int, lines: list[str], quote: C
         return
     lines.append(f"{lead}<{head}>{_escape(element.text)}")
     for child in element.children:
-        _write(child, depth + 1, indent, lines, quote)
+        if child.tag == "primitive":
+            lines.append(_format_primitive(child, depth + 1, indent, quote))
+        else:
+            _write(child, depth + 1, indent, lines, quote)
     lines.append(f"{lead}</{element.tag}>")
+
+
+def _format_primitive(primitive: Element, depth: int, indent: int, quote: Callable[[str], str]) -> str:
+    """Serialize a primitive only once, because the whole configuration is saved after each change."""
+    texts, style = _get_texts(primitive), (depth, indent, quote)
+    if style not in texts:
+        lines: list[str] = []
+        _write(primitive, depth, indent, lines, quote)
+        texts[style] = "\n".join(lines)
+    return texts[style]
+
+
+_get_texts: Callable[[Element], dict[object, str]] = cache_by_identity(1000)(lambda _: {})

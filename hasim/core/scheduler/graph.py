@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
@@ -257,6 +258,7 @@ def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> M
     return dict(sorted(attributes.items()))
 
 
+@lru_cache(maxsize=256)
 def _format_meta_name(name: str) -> str:
     return "CRM_meta_" + name.replace("-", "_")
 

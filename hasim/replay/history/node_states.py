@@ -9,6 +9,8 @@ from math import inf
 from typing import NamedTuple
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.simulator.linux.time_formats import get_timezone
@@ -38,8 +40,6 @@ class NodeStateReader:
     def __init__(self) -> None:
         self._unpacked: deque[_Report] = deque(maxlen=8)
         self._last_read: list[tuple[Cib, _Report]] = []
-        self._configuration: Element | None = None
-        self._needs_history = False
         self.recheck_by = inf
         """The epoch time at which the states last read can change by themselves, as when a failure expires."""
 
@@ -114,13 +114,7 @@ class NodeStateReader:
             if last_cib is cib and last_report.is_valid_at(now):
                 return last_report
 
-        # The operation history affects nodes only in some configurations, such as those with on-fail=standby.
-        if cib.configuration is not self._configuration:
-            self._configuration = cib.configuration
-            self._needs_history = any(map(_affects_nodes, cib.configuration.walk()))
-        # Strip what cannot affect the nodes, so that more CIBs are equal and share a report.
-        relevant = cib if self._needs_history else _remove_resources(cib)
-        root = relevant.root.with_attributes({"num_updates": "0"})
+        root = extract_node_facts(cib)
         for report in self._unpacked:
             if report.is_valid_at(now) and report.root == root:
                 return report
@@ -164,17 +158,35 @@ def _classify_member(name: str, reported: str, partitions: Mapping[str, set[str]
     return {"pending": "offline", "unclean": "online"}.get(reported, reported)
 
 
-def _affects_nodes(element: Element) -> bool:
-    """Return whether an element lets the operations of a resource decide the state of a node."""
+@select_elements
+def _select_node_influences(element: Element) -> bool:
+    """Select the elements that let the operations of a resource decide the state of a node."""
     name = element.get("name")
     if element.tag == "bundle" or element.get("type") == "remote" or name == "remote-node":
         return True
     return element.get("on-fail") == "standby" or (name == "on-fail" and element.get("value") == "standby")
 
 
-def _remove_resources(cib: Cib) -> Cib:
-    """Return a CIB without resources, constraints, and operation histories."""
-    entries = (state.with_children(state.all("transient_attributes")) for state in cib.status.all("node_state"))
-    for section in (cib.status.with_children(entries), Element("resources"), Element("constraints")):
-        cib = cib.with_section(section)
-    return cib
+@cache_by_identity(32)
+def extract_node_facts(cib: Cib) -> Element:
+    """Return a CIB without what cannot affect the states and the attributes of its nodes, so that more are equal."""
+    configuration = _reduce_configuration(cib.configuration)
+    attributes = {**cib.root.attributes, "num_updates": "0"}
+    if configuration is cib.configuration:
+        return Element("cib", attributes, cib.root.children)
+    states = map(_remove_history, cib.status.all("node_state"))
+    return Element("cib", attributes, (configuration, cib.status.with_children(states)))
+
+
+@cache_by_identity(16)
+def _reduce_configuration(configuration: Element) -> Element:
+    """Remove the resources and the constraints, unless operations can affect nodes, as with on-fail=standby."""
+    if _select_node_influences(configuration):
+        return configuration
+    cib = Cib(Element("cib", {}, (configuration,)))
+    return cib.with_section(Element("resources")).with_section(Element("constraints")).configuration
+
+
+@cache_by_identity(128)
+def _remove_history(state: Element) -> Element:
+    return state.with_children(state.all("transient_attributes"))

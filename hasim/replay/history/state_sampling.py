@@ -19,7 +19,7 @@ from hasim.core.moves import read_ban_ends
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.replay.history.node_states import NodeStateReader
+from hasim.replay.history.node_states import NodeStateReader, extract_node_facts
 from hasim.replay.log.inputs import RunAction, SessionInput
 from hasim.replay.log.steps import Step, apply_within_budget
 from hasim.simulator.linux.machine import Machine
@@ -27,6 +27,7 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
+from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -50,10 +51,13 @@ from hasim.simulator.stack.status.service_availability import (
     select_required_parts,
 )
 from hasim.util.execution_budget import BudgetPause
+from hasim.util.garbage_collection import collect_rarely
 
 MULTIPLE_ACTIVE: Final = "multiple active"
 """The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
 _read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
+_read_daemons = attrgetter("disk", "corosync", "fencer", "frozen")
+_read_hardware = attrgetter("power", "interfaces")
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
 
@@ -161,6 +165,8 @@ class StateSampler:
 
         # Each result below is cached with its sources, and is computed again when they change.
         self._cluster_sources: list[object] = []
+        self._cibs: list[Cib | None] = []
+        self._cluster_nodes: tuple[str, ...] = ()
         self._read_at = 0.0
         self._fail_counts: dict[tuple[str, str], int] = {}
         self._node_states: dict[str, str] = {}
@@ -235,14 +241,16 @@ class StateSampler:
         """Read the configuration, the fail counts, and the node states, unless their sources are unchanged."""
         # The sources are immutable, so the same objects give the same result, unless time alone changes it.
         sources: list[object] = [sim.network]
-        for stack in sim.stacks.values():
-            sources += (stack.cib, stack.disk, stack.corosync, stack.fencer, stack.frozen)
-        for machine in sim.machines.values():
-            sources += (machine.power, machine.interfaces)
+        sources += chain(*map(_read_daemons, sim.stacks.values()), *map(_read_hardware, sim.machines.values()))
+        earlier_cibs, self._cibs = self._cibs, [stack.cib for stack in sim.stacks.values()]
         is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
         if is_current and _are_identical(sources, self._cluster_sources):
-            return
+            if _are_identical(earlier_cibs, self._cibs):
+                return
+            if _differ_only_in_history(earlier_cibs, self._cibs) and list_cluster_nodes(sim) == self._cluster_nodes:
+                return
         self._cluster_sources = sources
+        self._cluster_nodes = list_cluster_nodes(sim)
         self._read_at = sim.now
         self._update_catalog(sim)
         self._fail_counts = read_fail_counts(sim)
@@ -308,7 +316,8 @@ class StateSampler:
             # A command may read the logs, and writing them affects when an input exceeds its budget.
             sim.logs = isinstance(step.input.action, RunAction) or not step.settled
             if step.world.time != before.time:  # Otherwise, the step has only its final state.
-                apply_within_budget(sim, step.input)
+                with collect_rarely():
+                    apply_within_budget(sim, step.input)
             self._cache_samples(sim, before, step)
         samples: list[StateSample] = step._derived["samples"]
         return samples
@@ -385,6 +394,21 @@ def _has_same_resources(first: Element | None, second: Element | None) -> bool:
             if [node.attributes for node in old.children] != [node.attributes for node in new.children]:
                 return False
         elif old != new:
+            return False
+    return True
+
+
+def _differ_only_in_history(earlier: Sequence[Cib | None], later: Sequence[Cib | None]) -> bool:
+    """Return whether the nodes' CIBs have changed only by operations that affect no node and no parameter."""
+    pairs = {(id(old), id(new)): (old, new) for old, new in zip(earlier, later, strict=True)}
+    if not len(pairs) == len(set(map(id, earlier))) == len(set(map(id, later))):  # Other nodes share a copy now.
+        return False
+    for old, new in pairs.values():
+        if old is new:
+            continue
+        if old is None or new is None or old.configuration is not new.configuration:
+            return False
+        if has_parameter_rules(new.configuration) or extract_node_facts(old) != extract_node_facts(new):
             return False
     return True
 

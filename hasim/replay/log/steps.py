@@ -21,6 +21,7 @@ from hasim.replay.log.inputs import (
     parse_input,
 )
 from hasim.replay.log.size import SessionSize
+from hasim.simulator.linux.command_history import CommandHistory
 from hasim.simulator.linux.shell.tty import Tty
 from hasim.simulator.stack import Simulation, World, apply_fault, settle
 from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running, read_statuses
@@ -278,6 +279,7 @@ def run_setup_steps(world: World, header: Mapping[str, Any]) -> tuple[Step, ...]
 
 def _clear_shell_histories(world: World) -> World:
     machines = {
-        name: replace(machine, shell=replace(machine.shell, history=())) for name, machine in world.machines.items()
+        name: replace(machine, shell=replace(machine.shell, history=CommandHistory()))
+        for name, machine in world.machines.items()
     }
     return replace(world, machines=machines)

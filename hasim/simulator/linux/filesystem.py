@@ -6,15 +6,14 @@ Errors are built-in ``OSError`` subclasses with Linux's error numbers and messag
 from __future__ import annotations
 
 import errno
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from enum import StrEnum
-from itertools import chain, compress
-from operator import is_not
+from itertools import chain
 
 from hasim.core.cib import Unsupported
 from hasim.core.cib.compression import compress as compress_data
-from hasim.simulator.linux.packed_mapping import PackedMapping
+from hasim.simulator.linux.layered_mapping import LayeredMapping
 from hasim.util.fast_replace import replace
 
 _WORDS = {
@@ -62,12 +61,13 @@ class FileContent:
 
     def append(self, text: str) -> FileContent:
         """Return a copy with ``text`` appended."""
-        pieces = list(self.pieces)
-        while pieces and len(pieces[-1]) <= min(len(text), _LONG_CHUNK_CHARACTERS):
-            text = pieces.pop() + text
-        if len(pieces) >= _BLOCK_CHUNKS and len(pieces[-1]) > _LONG_CHUNK_CHARACTERS:
-            return FileContent((text,), (*self.earlier, tuple(pieces)))
-        return FileContent((*pieces, text), self.earlier)
+        pieces, count = self.pieces, len(self.pieces)
+        while count and (last := len(pieces[count - 1])) <= _LONG_CHUNK_CHARACTERS and last <= len(text):
+            count -= 1
+            text = pieces[count] + text
+        if count >= _BLOCK_CHUNKS and last > _LONG_CHUNK_CHARACTERS:
+            return FileContent((text,), (*self.earlier, pieces[:count]))
+        return FileContent((*pieces[:count], text), self.earlier)
 
     def __str__(self) -> str:
         return "".join(chain(*self.earlier, self.pieces) if self.earlier else self.pieces)
@@ -145,7 +145,7 @@ def get_parent(path: str) -> str:
     return path.rpartition("/")[0] or "/"
 
 
-_ROOT = {"/": FileEntry(FileType.DIRECTORY, mode=0o755)}
+_ROOT = LayeredMapping({"/": FileEntry(FileType.DIRECTORY, mode=0o755)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,15 +155,7 @@ class FileSystem:
     Its methods take absolute paths and follow symbolic links.
     """
 
-    entries: Mapping[str, FileEntry] = field(default_factory=lambda: _ROOT)
-
-    def pack(self, earlier: PackedMapping[FileEntry] | None) -> PackedMapping[FileEntry]:
-        """Store the same entries in less memory, sharing them with `earlier`, and return them. Reading gets slower."""
-        entries = self.entries
-        if not isinstance(entries, PackedMapping):
-            entries = PackedMapping(entries, earlier)
-            object.__setattr__(self, "entries", entries)
-        return entries
+    entries: LayeredMapping[FileEntry] = field(default_factory=lambda: _ROOT)
 
     def resolve(self, path: str, *, follow: bool = True) -> str:
         """Return the path with symbolic links resolved; the last component need not exist.
@@ -266,17 +258,8 @@ class FileSystem:
         return [path, *sorted(other for other in self.entries if other.startswith(start) and other != path)]
 
     def has_same_entries(self, other: FileSystem, *but: str) -> bool:
-        """Return whether both file systems have identical entries outside the directories listed in `but`.
-
-        This is called after every event, so it runs no Python code for unchanged entries.
-        """
-        old, new = self.entries, other.entries
-        if old is new:
-            return True
-        changed = list(compress(old, map(is_not, old.values(), map(new.get, old), strict=False)))
-        if len(old) != len(new) or not all(map(new.__contains__, changed)):  # Otherwise, no path was added.
-            changed += new.keys() - old.keys()
-        return all(path.startswith(but) for path in changed)
+        """Return whether both file systems have identical entries outside the directories listed in `but`."""
+        return self is other or all(path.startswith(but) for path in self.entries.list_changed_keys(other.entries))
 
     def put(self, path: str, entry: FileEntry, *, follow: bool = True) -> FileSystem:
         """Return a copy with an entry set at ``path``, whose directory must exist."""
@@ -286,9 +269,11 @@ class FileSystem:
             raise make_file_error(errno.ENOENT, path)
         if above.kind is not FileType.DIRECTORY:
             raise make_file_error(errno.ENOTDIR, path)
-        return FileSystem({**self.entries, place: entry})
+        return FileSystem(self.entries.with_items({place: entry}))
 
-    def write(self, path: str, text: str, *, now: float = 0.0, append: bool = False, mode: int = 0o644) -> FileSystem:
+    def write(
+        self, path: str, text: str | FileContent, *, now: float = 0.0, append: bool = False, mode: int = 0o644
+    ) -> FileSystem:
         """Return a copy with a file's text replaced or appended to.
 
         A new file gets ``mode``; an existing one keeps its mode and owner. Writing to a device changes nothing.
@@ -301,12 +286,20 @@ class FileSystem:
         if path.endswith("/"):
             raise make_file_error(errno.EISDIR if old is None else errno.ENOTDIR, path)
         old = old or FileEntry(mode=mode)
-        content = old.content if append else FileContent()
-        return self.put(path, replace(old, content=content.append(text) if text else content, mtime=now))
+        if append:
+            content = old.content.append(str(text)) if text else old.content
+        else:
+            content = text if isinstance(text, FileContent) else FileContent((text,) if text else ())
+        return self.put(path, replace(old, content=content, mtime=now))
 
     def append(self, path: str, text: str, *, now: float = 0.0) -> FileSystem:
         """Return a copy with ``text`` appended to a file, which is created if it is missing."""
-        return self.write(path, text, now=now, append=True)
+        old = self.entries.get(path)
+        if old is None or old.kind is not FileType.FILE or not text:
+            return self.write(path, text, now=now, append=True)
+        # This is the case of every log line, and the path needs no resolving.
+        new = replace(old, content=old.content.append(text), mtime=now)
+        return FileSystem(self.entries.with_items({path: new}))
 
     def mkdir(self, path: str, *, now: float = 0.0, mode: int = 0o755, parents: bool = False) -> FileSystem:
         """Return a copy with a new directory.
@@ -347,10 +340,7 @@ class FileSystem:
     def _without(self, paths: list[str]) -> FileSystem:
         if "/" in paths:
             raise make_file_error(errno.EBUSY, "/")
-        rest = dict(self.entries)
-        for path in paths:
-            del rest[path]
-        return FileSystem(rest)
+        return FileSystem(self.entries.without(paths))
 
     def rename(self, old: str, new: str) -> FileSystem:
         """Return a copy with the file or directory tree ``old`` renamed to ``new``.
@@ -369,7 +359,7 @@ class FileSystem:
             kept = kept.remove(goal)
         if not kept.is_dir(get_parent(goal)):
             raise make_file_error(errno.ENOENT, new)
-        return FileSystem({**kept.entries, **moved})
+        return FileSystem(kept.entries.with_items(moved))
 
     def chmod(self, path: str, mode: int) -> FileSystem:
         """Return a copy with the permission bits of an entry changed."""
@@ -379,4 +369,4 @@ class FileSystem:
         """Return a copy in which entries belong to a user and to the group of the same name."""
         real_paths = (self.resolve(path, follow=False) for path in paths)
         changed = {path: replace(self.entries[path], owner=user, group=user) for path in real_paths}
-        return FileSystem({**self.entries, **changed})
+        return FileSystem(self.entries.with_items(changed))

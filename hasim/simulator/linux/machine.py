@@ -8,6 +8,7 @@ from enum import StrEnum
 from typing import Any
 
 from hasim.core.cib import Dialect
+from hasim.simulator.linux.command_history import CommandHistory
 from hasim.simulator.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.simulator.linux.network.packet_filter import Chains, Packet, find_verdict
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, OsProfile
@@ -98,7 +99,7 @@ class LoginShell:
     functions: Mapping[str, Any] = field(default_factory=dict)
     aliases: Mapping[str, str] = field(default_factory=dict)
     status: int = 0
-    history: tuple[str, ...] = ()
+    history: CommandHistory = field(default_factory=CommandHistory)
     options: frozenset[str] = frozenset()
     started: float = 0.0
     outer_logins: tuple[tuple[str, str], ...] = ()
@@ -248,7 +249,7 @@ class Machine:
         state = self.units.get(unit)
         return state is not None and state.active == "active"
 
-    def with_file(self, path: str, text: str, *, now: float = 0.0, mode: int = 0o644) -> Machine:
+    def with_file(self, path: str, text: str | FileContent, *, now: float = 0.0, mode: int = 0o644) -> Machine:
         """Return a copy with text written to a file, creating the directory if it is missing."""
         directory = path.rpartition("/")[0] or "/"
         files = self.files if self.files.is_dir(directory) else self.files.mkdir(directory, now=now, parents=True)

@@ -8,6 +8,7 @@ from contextlib import suppress
 from datetime import datetime, tzinfo
 from functools import lru_cache
 from io import BytesIO
+from math import floor
 from unicodedata import normalize
 from zoneinfo import ZoneInfo
 
@@ -69,14 +70,18 @@ def to_local_time(epoch: float, name: str) -> datetime:
 
 def format_syslog_time(epoch: float, name: str) -> str:
     """Format a time like syslog: ``May  3 09:46:48``."""
-    moment = to_local_time(epoch, name)
-    return f"{MONTHS[moment.month - 1]} {moment.day:2d} {moment:%H:%M:%S}"
+    return _format_log_time(floor(epoch), name, "2d")
 
 
 def format_journal_time(epoch: float, name: str) -> str:
     """Format a time like journalctl: ``May 03 09:46:48``."""
-    moment = to_local_time(epoch, name)
-    return f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S}"
+    return _format_log_time(floor(epoch), name, "02d")
+
+
+@lru_cache(maxsize=8)
+def _format_log_time(second: int, name: str, day_format: str) -> str:
+    moment = to_local_time(second, name)
+    return f"{MONTHS[moment.month - 1]} {moment.day:{day_format}} {moment:%H:%M:%S}"
 
 
 def format_systemd_time(epoch: float, name: str) -> str:

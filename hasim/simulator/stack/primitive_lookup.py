@@ -9,7 +9,11 @@ from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.transition import PrimitiveReference
+
+_select_primitives = select_elements(lambda element: element.tag == "primitive")
+_select_parameter_sets = select_elements(lambda element: element.tag == "instance_attributes")
 
 
 def list_primitives(cib: Cib) -> list[Element]:
@@ -30,11 +34,7 @@ def list_primitives_in(resources: Element) -> list[Element]:
 @cache_by_identity(16)
 def _expand_primitives(resources: Element) -> list[Element]:
     templates = {template.id: template for template in resources.all("template")}
-    result = []
-    for element in resources.walk():
-        if element.tag == "primitive":
-            result.append(_apply_template(element, templates))
-    return result
+    return [_apply_template(element, templates) for element in _select_primitives(resources)]
 
 
 def _apply_template(primitive: Element, templates: dict[str, Element]) -> Element:
@@ -73,12 +73,25 @@ def read_parameters(primitive: Element, configuration: Element, rules: RuleConte
     node and the time. The default, the first node at time 0, suits only questions about the configuration as a whole.
     For a machine, use `read_node_parameters`.
     """
+    ancestors = index_ancestors(configuration).get(primitive.id.partition(":")[0], ())
+    if not ancestors and (values := _read_own_parameters(primitive)) is not None:
+        return values
+    return _evaluate_parameters(primitive, ancestors, rules or _build_default_context(configuration))
+
+
+@cache_by_identity(1000)
+def _read_own_parameters(primitive: Element) -> Mapping[str, str] | None:
+    """Return the parameters that a primitive has in any configuration, or None if it has a rule or a reference."""
+    if any(element.tag == "rule" or "id-ref" in element.attributes for element in primitive.walk()):
+        return None
+    return _evaluate_parameters(primitive, (), RuleContext(0, ElementIdIndex(primitive)))
+
+
+def _evaluate_parameters(primitive: Element, ancestors: Iterable[Element], rules: RuleContext) -> Mapping[str, str]:
     values = {"#id": primitive.id, "#type": primitive.get("type") or ""}
     if primitive.get("class") == "ocf":
         values["#provider"] = primitive.get("provider") or ""
-    context = rules or _build_default_context(configuration)
-    context = context.for_agent(read_agent_names(primitive), attributes=context.attributes)
-    ancestors = index_ancestors(configuration).get(primitive.id.partition(":")[0], ())
+    context = rules.for_agent(read_agent_names(primitive), attributes=rules.attributes)
     for holder in (primitive, *ancestors):
         unpack_nvpairs(holder, "instance_attributes", context, into=values)
     return values
@@ -88,11 +101,10 @@ def read_parameters(primitive: Element, configuration: Element, rules: RuleConte
 def has_parameter_rules(configuration: Element) -> bool:
     """Return whether the parameters of any resource can depend on the node or the time."""
     references = ElementIdIndex(configuration)
-    for element in (configuration.first("resources") or Element("resources")).walk():
-        if element.tag == "instance_attributes":
-            nvset = references.resolve(element)
-            if nvset is not None and nvset.first("rule") is not None:
-                return True
+    for element in _select_parameter_sets(configuration.first("resources") or Element("resources")):
+        nvset = references.resolve(element)
+        if nvset is not None and nvset.first("rule") is not None:
+            return True
     return False
 
 

@@ -6,10 +6,12 @@ The table reflects the RELAX NG schemas of Pacemaker 2.1.5. Later schemas are tr
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import lru_cache, partial
 
 from hasim.core.cib import Element
 from hasim.core.cib.document import Cib
+from hasim.core.cib.tree_search import search_tree
 from hasim.data import load_table
 
 SchemaVersion = tuple[int, int]
@@ -32,6 +34,7 @@ _ADDED = {
 _REMOVED = {("node", "normal"): (3, 0), **{("op", value): (3, 0) for value in ENUMERATIONS["op"]["requires"].split()}}
 
 
+@lru_cache(maxsize=64)
 def parse_schema_version(name: str) -> SchemaVersion:
     """Return the version of a schema such as ``pacemaker-3.9``. Other names count as newer than every release."""
     match = re.fullmatch(r"pacemaker-(\d+)\.(\d+)", name)
@@ -59,13 +62,22 @@ def list_allowed_values(tag: str, attribute: str, version: SchemaVersion | None)
 
 def find_invalid_values(root: Element, version: SchemaVersion | None) -> Iterator[str]:
     """Yield a message for each enumerated attribute of a CIB whose value the schema version does not allow."""
-    configuration = root.first("configuration")
-    for element in (root, *(configuration.walk() if configuration is not None else ())):
-        for name in ENUMERATIONS.get(element.tag, ()):
-            value = element.get(name)
-            if value is not None and value.strip() not in list_allowed_values(element.tag, name, version):
-                tag = element.tag
-                yield f"element {tag}: Relax-NG validity error : Invalid attribute {name} for element {tag}"
+    yield from _check_values(root, version)
+    if (configuration := root.first("configuration")) is not None:
+        yield from _make_value_search(version)(configuration)
+
+
+@lru_cache(maxsize=4)
+def _make_value_search(version: SchemaVersion | None) -> Callable[[Element], tuple[str, ...]]:
+    return search_tree(partial(_check_values, version=version))
+
+
+def _check_values(element: Element, version: SchemaVersion | None) -> Iterator[str]:
+    tag = element.tag
+    for name in ENUMERATIONS.get(tag, ()):
+        value = element.get(name)
+        if value is not None and value.strip() not in list_allowed_values(tag, name, version):
+            yield f"element {tag}: Relax-NG validity error : Invalid attribute {name} for element {tag}"
 
 
 def has_legacy_schema(cib: Cib) -> bool:

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from hasim.core.cib import Cib
+from hasim.core.cib import Cib, Element
 from hasim.core.cib.ids import FREE_FORM_ID_TAGS, find_invalid_ids
 from hasim.core.cib.schema.enumerations import find_invalid_values, parse_schema_version
 from hasim.core.cib.schema.structure import find_structure_violations
+from hasim.core.cib.tree_search import search_tree, select_elements
 
 _FIRST_VERSIONS = {"fencing-topology": (1, 2), "tags": (1, 3), "alerts": (2, 5)}
 """The schema version that introduced each optional section."""
@@ -59,7 +60,7 @@ def find_schema_violations(cib: Cib, *, shape: bool = True) -> list[str]:
     """Return one message per schema violation. Structural checks are skipped unless `shape` is true."""
     violations = [
         *_check_id_syntax(cib),
-        *_check_required(cib),
+        *_check_required(cib.configuration),
         *_check_duplicates(cib),
         *_check_references(cib),
         *_check_contradictions(cib),
@@ -87,28 +88,36 @@ def _check_id_syntax(cib: Cib) -> Iterator[str]:
             yield f"element {element.tag}: Relax-NG validity error : Type ID doesn't allow value '{element.id}'"
 
 
-def _check_required(cib: Cib) -> Iterator[str]:
-    for element in cib.configuration.walk():
-        for name in _REQUIRED.get(element.tag, ()):
-            if element.get(name) is None:
-                yield f"element {element.tag}: Relax-NG validity error : Element {element.tag} lacks attribute {name}"
+@search_tree
+def _check_required(element: Element) -> Iterator[str]:
+    for name in _REQUIRED.get(element.tag, ()):
+        if element.get(name) is None:
+            yield f"element {element.tag}: Relax-NG validity error : Element {element.tag} lacks attribute {name}"
+
+
+_list_unique_ids = search_tree(lambda element: [element.id] if _has_unique_id(element) else [])
+_list_known_ids = search_tree(lambda element: [] if element.tag in FREE_FORM_ID_TAGS else [element.id])
+_select_referring = select_elements(
+    lambda element: element.tag in ("acl_permission", "role") or element.get("id-ref") or element.get("template")
+)
+
+
+def _has_unique_id(element: Element) -> bool:
+    return bool(element.id) and element.tag not in _TAGS_WITH_SHARED_IDS
 
 
 def _check_duplicates(cib: Cib) -> Iterator[str]:
-    owners = [
-        element for element in cib.configuration.walk() if element.id and element.tag not in _TAGS_WITH_SHARED_IDS
-    ]
-    for id, number in Counter(element.id for element in owners).items():
+    for id, number in Counter(_list_unique_ids(cib.configuration)).items():
         if number > 1:
-            last = [element for element in owners if element.id == id][-1]
+            *_, last = (element for element in cib.configuration.walk() if element.id == id and _has_unique_id(element))
             yield f"element {last.tag}: Relax-NG validity error : ID {id} already defined"
 
 
 def _check_references(cib: Cib) -> Iterator[str]:
     """Yield a message for each reference to an ID that the configuration does not define."""
-    known = {element.id for element in cib.configuration.walk() if element.tag not in FREE_FORM_ID_TAGS}
+    known = set(_list_known_ids(cib.configuration))
     known_or_absent = known | {""}
-    for element in cib.configuration.walk():
+    for element in _select_referring(cib.configuration):
         references = ("id-ref", "template") if element.tag == "primitive" else ("id-ref",)
         for name in references:
             if element.get(name, "") not in known_or_absent:

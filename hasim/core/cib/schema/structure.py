@@ -48,13 +48,13 @@ def find_structure_violations(root: Element) -> Iterator[str]:
     configuration = root.first("configuration")
     if configuration is not None:
         yield from _check_children(configuration, _load_rule("configuration"))
-        yield from (line for section in configuration.children for line in _check_section(section))
+        yield from (line for section in configuration.children for line in _check_subtree(section))
 
 
-@cache_by_identity(50)
-def _check_section(section: Element) -> tuple[str, ...]:
-    """Check one section. Cached, because most commands leave most sections unchanged."""
-    return tuple(_check_element(section))
+@cache_by_identity(1000)
+def _check_subtree(element: Element) -> tuple[str, ...]:
+    """Check a section or a primitive. Cached, because most commands leave most of them unchanged."""
+    return tuple(_check_element(element))
 
 
 def _check_element(element: Element) -> Iterator[str]:
@@ -65,7 +65,8 @@ def _check_element(element: Element) -> Iterator[str]:
         yield from _check_children(element, rule)
         yield from _check_choices(element)
         yield from _check_removed_options(element)
-        yield from (line for child in element.children for line in _check_element(child))
+        for child in element.children:
+            yield from _check_subtree(child) if child.tag == "primitive" else _check_element(child)
 
 
 def _check_attributes(element: Element, rule: _ElementRule) -> Iterator[str]:

@@ -5,6 +5,7 @@ Corresponds to `process_rsc_state` in Pacemaker.
 
 from __future__ import annotations
 
+from hasim.core.node import Node
 from hasim.core.resource import Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban
@@ -18,9 +19,9 @@ from hasim.core.scores import CauseDetail, CauseKind
 
 def finalize_state(state: HistoryState) -> None:
     """Determine whether the resource is active or failed on the node, and apply its failure policy."""
-    resource, node, cluster = state.resource, state.node, state.cluster
+    resource, node, cluster = state.resource, state.history.node, state.resource.cluster
     if resource.role is not Role.UNKNOWN:
-        _mark_known(state)
+        _mark_known(resource, node)
     active = resource.role > Role.STOPPED
     if active and not node.online and not node.maintenance and resource.managed:
         _fence_offline_node(state)
@@ -70,11 +71,11 @@ def _fence_offline_node(state: HistoryState) -> None:
     request_fencing(cluster, node, ActionReason(kind, resource.id))
 
 
-def _mark_known(state: HistoryState) -> None:
+def _mark_known(resource: Resource, node: Node) -> None:
     """Record that no probe is needed on the node. What is known of an anonymous instance also holds for its clone."""
-    ancestor: Resource | None = state.resource
+    ancestor: Resource | None = resource
     while ancestor is not None:
-        ancestor.known_on.add(state.node)
+        ancestor.known_on.add(node)
         ancestor = None if ancestor.unique else ancestor.parent
 
 

@@ -67,6 +67,12 @@ class RecordedResult:
     """Whether this probe failed due to missing software or invalid parameters. The resource then counts as stopped."""
 
 
+def is_negative_probe(operation: HistoryEntry) -> bool:
+    """Return whether an entry is a probe that has found its resource stopped, and is not recorded as a failure."""
+    is_stopped = (operation.status, operation.rc) == (ExecutionStatus.DONE, AgentStatus.NOT_RUNNING)
+    return operation.is_probe and is_stopped and not operation.id.endswith("_last_failure_0")
+
+
 def read_result(operation: HistoryEntry) -> RecordedResult:
     """Wrap a history entry in a `RecordedResult`, without remapping its result."""
     is_probe = operation.is_probe

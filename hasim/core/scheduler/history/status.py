@@ -7,7 +7,8 @@ Also corresponds to `find_anonymous_clone` in Pacemaker.
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 
 from hasim.core.cib.element import Element
 from hasim.core.cib.identity_cache import cache_by_identity
@@ -19,7 +20,7 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
 from hasim.core.scheduler.history.end_state import finalize_state
 from hasim.core.scheduler.history.evaluation import HistoryState, unpack_operation
-from hasim.core.scheduler.history.result_codes import UNREADABLE
+from hasim.core.scheduler.history.result_codes import UNREADABLE, is_negative_probe
 from hasim.core.scheduler.history.shutdown_lock import read_lock, read_lock_time
 from hasim.core.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
 from hasim.core.scheduler.remote import add_remote_node, link_connection
@@ -28,6 +29,19 @@ from hasim.core.scheduler.unpack.remote_state import finalize_remote_nodes, is_r
 from hasim.core.scheduler.unpack.resources import ResourceBuilder
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
 from hasim.core.scores import CauseKind
+
+
+@dataclass(frozen=True, slots=True)
+class _Entries:
+    """What an ``lrm_resource`` element says by itself. `operations` are in document order."""
+
+    name: str
+    operations: tuple[HistoryEntry, ...]
+    by_age: tuple[HistoryEntry, ...]
+    active_range: tuple[int, int]
+    recurring: tuple[HistoryEntry, ...]
+    """The recurring operations that are active."""
+    was_only_probed: bool
 
 
 def find_instance(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
@@ -161,12 +175,12 @@ def find_state_node(cluster: WorkingSet, state: Element) -> Node | None:
 
 def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
     """Match an ``lrm_resource`` element to a resource, or to a new orphan, and evaluate its operations."""
-    operations, by_age = _read_entries(element)
-    name = element.id
+    entries = _read_entries(element)
+    name, operations = entries.name, entries.operations
     locked = cluster.options.shutdown_lock and read_lock_time(element) > 0
     if not name or not (operations or locked):
         return
-    history = ResourceHistory(node, element, list(operations), list(by_age))
+    history = ResourceHistory(node, element, list(operations), list(entries.by_age))
     cluster.histories.append(history)
     resource = _find_history_owner(cluster, builder, node, name)
     if resource is None:
@@ -180,14 +194,17 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
     if cluster.options.shutdown_lock:
         read_lock(cluster, resource, node, element)
     if operations:
-        _evaluate_history(cluster, resource, history)
+        _evaluate_history(cluster, resource, history, entries)
 
 
 @cache_by_identity(8000)
-def _read_entries(element: Element) -> tuple[tuple[HistoryEntry, ...], tuple[HistoryEntry, ...]]:
-    """Return a history's operations in document order and in chronological order. Results are cached."""
+def _read_entries(element: Element) -> _Entries:
     operations = [read_entry(entry) for entry in element.all("lrm_rsc_op")]
-    return tuple(operations), tuple(sort_by_age(operations))
+    by_age = sort_by_age(operations)
+    active_range = find_active_range(by_age)
+    recurring = find_active_recurring(by_age, *active_range)
+    is_idle = len(operations) == 1 and is_negative_probe(operations[0])
+    return _Entries(element.id, tuple(operations), tuple(by_age), active_range, tuple(recurring), is_idle)
 
 
 def read_entry(element: Element) -> HistoryEntry:
@@ -247,15 +264,19 @@ def _record_history_name(cluster: WorkingSet, resource: Primitive, name: str) ->
         cluster.by_history_name.setdefault(name, resource)
 
 
-def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory, entries: _Entries) -> None:
     """Determine the state of `resource` on a node by evaluating its recorded operations from oldest to newest."""
     # Each node is evaluated from scratch, and the resource ends up with its highest role on any node.
     role_elsewhere = resource.role
     resource.role = Role.UNKNOWN
     state = HistoryState(resource, history)
-    for operation in list(history.sorted_operations):
-        unpack_operation(state, operation)
-    _record_recurring(cluster, resource, history)
+    if entries.was_only_probed and not resource.failure_timeout:  # In a large cluster, most histories are like this.
+        resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
+    else:
+        for operation in entries.by_age:
+            unpack_operation(state, operation)
+        history.start_index, history.stop_index = entries.active_range
+        _record_recurring(cluster, resource, history.node, entries.recurring)
     finalize_state(state)
     # target-role is an upper limit for the next role.
     target_role = resource.target_role
@@ -264,15 +285,13 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     resource.role = max(resource.role, role_elsewhere)
 
 
-def _record_recurring(cluster: WorkingSet, resource: Primitive, history: ResourceHistory) -> None:
+def _record_recurring(cluster: WorkingSet, resource: Primitive, node: Node, active: Iterable[HistoryEntry]) -> None:
     """Note the recurring operations that are already running, so that they are not scheduled again."""
-    operations = history.sorted_operations
-    history.start_index, history.stop_index = find_active_range(operations)
-    if not history.node.online:
+    if not node.online:
         return
-    for operation in find_active_recurring(operations, history.start_index, history.stop_index):
+    for operation in active:
         task, interval = operation.operation, operation.interval_ms
         key = f"{resource.id}_{task}_{interval}"
         cluster.requested_actions.append(
-            RequestedAction(RequestedActionKind.RECURRING, resource, history.node, task, interval, key=key)
+            RequestedAction(RequestedActionKind.RECURRING, resource, node, task, interval, key=key)
         )

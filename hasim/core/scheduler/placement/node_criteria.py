@@ -7,7 +7,7 @@ in Pacemaker.
 from __future__ import annotations
 
 from hasim.core.cib.score import INFINITY, format_score
-from hasim.core.failcount import is_fail_count
+from hasim.core.failcount import index_failure_nodes, is_fail_count
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.ban_scores import ban
@@ -29,6 +29,7 @@ def add_stickiness(cluster: WorkingSet) -> None:
 def check_thresholds(cluster: WorkingSet) -> None:
     """Ban resources from nodes where they have reached migration-threshold or are excluded by exclusive discovery."""
     any_exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
+    failure_nodes = index_failure_nodes(cluster)
     for node in cluster.nodes:
         has_failures = any(is_fail_count(name) for name in node.attributes)
         if not has_failures and not any_exclusive:
@@ -36,7 +37,8 @@ def check_thresholds(cluster: WorkingSet) -> None:
         for resource in cluster.resources:
             if has_failures:
                 for leaf in resource.leaves():
-                    _check_threshold(leaf, node)
+                    if leaf.launched or node in failure_nodes.get(leaf, ()):
+                        _check_threshold(leaf, node)
             if any_exclusive:
                 _check_discovery(resource, node)
 

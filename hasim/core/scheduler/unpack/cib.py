@@ -22,6 +22,7 @@ from datetime import UTC, tzinfo
 from hasim.core.cib.document import Cib
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.rule import RuleContext
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.constraints import Ticket
 from hasim.core.scheduler.history.status import find_state_node, unpack_histories
@@ -89,10 +90,13 @@ def unpack_cluster(
     return cluster
 
 
+_list_elements = select_elements(lambda _: True)
+
+
 def charge_cluster(cluster: WorkingSet) -> None:
     """Count one scheduler run as work. The size is the number of resource-node pairs and configuration elements."""
     pairs = len(cluster.nodes) * sum(1 for _ in cluster.leaves())
-    charge_work(1_000, per_size=60, size=pairs + sum(1 for _ in cluster.cib.configuration.walk()))
+    charge_work(1_000, per_size=60, size=pairs + len(_list_elements(cluster.cib.configuration)))
 
 
 def _unpack_tags(cluster: WorkingSet) -> None:

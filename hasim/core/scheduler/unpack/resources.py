@@ -15,6 +15,7 @@ from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import INFINITY, parse_score
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive, Requires, Role
@@ -91,13 +92,15 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
     return builder
 
 
+_select_meta_attributes = select_elements(lambda element: element.tag == "meta_attributes")
+
+
 @cache_by_identity(16)
 def _uses_unfencing(section: Element) -> bool:
     """Return whether any meta-attribute in a section requires or provides unfencing."""
     return any(
         pair.get("name") in ("requires", "provides") and pair.get("value") == "unfencing"
-        for block in section.walk()
-        if block.tag == "meta_attributes"
+        for block in _select_meta_attributes(section)
         for pair in block.all("nvpair")
     )
 

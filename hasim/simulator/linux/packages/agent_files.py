@@ -6,8 +6,10 @@ has been changed. Any other file is run as a shell script.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import lru_cache
 
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.linux.filesystem import FileSystem, FileType
 
 OCF_ROOT = "/usr/lib/ocf"
@@ -48,9 +50,15 @@ def render_program(path: str) -> str:
 
 def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
     """Return the text of an agent that a user has written or changed, or "" if it is missing or unmodified."""
-    entry = files.find(f"{AGENT_DIRECTORY}/{provider}/{type_}")
-    text = str(entry.content) if entry is not None and entry.kind is FileType.FILE else ""
-    return "" if text == render_agent_file(provider, type_) else text
+    scripts = _get_known_scripts(files)
+    if (script := scripts.get((provider, type_))) is None:
+        entry = files.find(f"{AGENT_DIRECTORY}/{provider}/{type_}")
+        text = str(entry.content) if entry is not None and entry.kind is FileType.FILE else ""
+        script = scripts[provider, type_] = "" if text == render_agent_file(provider, type_) else text
+    return script
+
+
+_get_known_scripts: Callable[[FileSystem], dict[tuple[str, str], str]] = cache_by_identity(32)(lambda _: {})
 
 
 def list_agent_scripts(files: FileSystem) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from hasim.core.cib import is_number
+from hasim.simulator.linux.command_history import CommandHistory
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.shell.arithmetic import ShellArithmeticError, evaluate
 from hasim.simulator.linux.shell.expansion import compile_separators
@@ -280,7 +281,7 @@ def _split_fields(text: str, marks: str, count: int) -> list[str]:
 @builtin("history")
 def _history(shell: ShellInterpreter, arguments: list[str], streams: CommandStreams) -> int:
     if arguments[1:] == ["-c"]:
-        shell.state.history = ()
+        shell.state.history = CommandHistory()
     elif len(arguments) > 1 and arguments[1].startswith("-"):
         raise UnsupportedSyntaxError(f"history {arguments[1]}")
     lines = list(enumerate(shell.state.history, 1))

@@ -8,6 +8,7 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import Protocol
 
+from hasim.simulator.linux.command_history import CommandHistory
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.program_notes import ProgramNotes
 from hasim.simulator.linux.shell.syntax_tree import Command
@@ -103,7 +104,7 @@ class ShellState:
     aliases: dict[str, str] = field(default_factory=dict)
     options: set[str] = field(default_factory=set)
     positional: list[str] = field(default_factory=list)
-    history: tuple[str, ...] = ()
+    history: CommandHistory = field(default_factory=CommandHistory)
     name: str = NAME
     status: int = 0
     is_script: bool = False

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
 from unicodedata import normalize
 
 from hasim.data import load_toml
@@ -29,15 +28,15 @@ _LOOKALIKES = {
 """Typographic and full-width characters that web pages and input methods substitute for shell characters."""
 
 
-def expand_history(text: str, history: Sequence[str]) -> str:
+def expand_history(text: str, last_command: str) -> str:
     """Replace the unquoted words ``!!`` and ``!$`` in the first line by the last command and its last word.
 
-    >>> expand_history("sudo !!", ["pcs status"])
+    >>> expand_history("sudo !!", "pcs status")
     'sudo pcs status'
     """
-    if not history or "!" not in text:
+    if not last_command or "!" not in text:
         return text
-    events = {"!!": history[-1], "!$": history[-1].split()[-1]}
+    events = {"!!": last_command, "!$": last_command.split()[-1]}
     first, newline, rest = text.partition("\n")
     return _EVENT.sub(lambda match: events.get(match["event"], match[0]), first) + newline + rest
 

@@ -243,10 +243,9 @@ def _read_tree(files: FileSystem, top: str) -> dict[str, FileEntry]:
 def _replace_tree(files: FileSystem, top: str, tree: Mapping[str, FileEntry]) -> FileSystem:
     """Return the file system with a directory tree replaced."""
     start = top.rstrip("/") + "/"
-    kept = {path: entry for path, entry in files.entries.items() if path != top and not path.startswith(start)}
-    return FileSystem(
-        {**kept, **{top.rstrip("/") + path: entry for path, entry in (tree or EMPTY_FILE_SYSTEM).items()}}
-    )
+    kept = files.entries.without([path for path in files.entries if path == top or path.startswith(start)])
+    added = {top.rstrip("/") + path: entry for path, entry in (tree or EMPTY_FILE_SYSTEM).items()}
+    return FileSystem(kept.with_items(added))
 
 
 def propagate_changes(sim: MutableWorld, node: str, before: FileSystem) -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from functools import wraps
+from operator import attrgetter
 from typing import Any
 
 from hasim.core.cib import Unsupported
@@ -17,6 +18,8 @@ from hasim.simulator.engine.event_loop import Handler
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import update_stack
 from hasim.simulator.stack.world import Simulation
+
+_get_frozen = attrgetter("frozen")
 
 
 def is_frozen(sim: Simulation, node: str, *roles: str) -> bool:
@@ -49,7 +52,7 @@ def requires[Data](
     def decorate(handler: Handler[Data]) -> Handler[Data]:
         @wraps(handler)
         def handle(sim: Simulation, event: ScheduledEvent[Data]) -> None:
-            is_anything_frozen = any(stack.frozen for stack in sim.stacks.values())
+            is_anything_frozen = any(map(_get_frozen, sim.stacks.values()))
             if is_anything_frozen and must_wait(sim, event):
                 defer(sim, handle, event)
             else:

@@ -6,11 +6,14 @@ node keeps a separate copy until it rejoins and receives the copy that the DC se
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from contextlib import suppress
+from sys import intern
 
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.properties import respell_properties
+from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import list_peers, update_stack
@@ -19,6 +22,7 @@ from hasim.simulator.stack.world import Simulation
 FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}
 PATH = "/var/lib/pacemaker/cib/cib.xml"
 SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialect.V3_0: "pacemaker-4.0"}
+_SECTION_START = re.compile(r"(?=\n    <\w)")
 
 
 def create_empty_cib(dialect: Dialect, stickiness: int = 0) -> Cib:
@@ -59,11 +63,12 @@ def _format_for_disk(cib: Cib) -> str:
 
 def _save(sim: Simulation, nodes: list[str], cib: Cib) -> None:
     """Write the CIB to disk on the given nodes, as the CIB manager does after every configuration change."""
-    text = _format_for_disk(cib)
+    # The steps of a session share the text of each section that has not changed.
+    content = FileContent(tuple(map(intern, _SECTION_START.split(_format_for_disk(cib)))))
     for name in nodes:
         update_stack(sim, name, disk=cib)
         with suppress(OSError):
-            sim.machines[name] = sim.machines[name].with_file(PATH, text, now=sim.now, mode=0o600)
+            sim.machines[name] = sim.machines[name].with_file(PATH, content, now=sim.now, mode=0o600)
 
 
 def list_synced_nodes(sim: Simulation, node: str) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.simulator.linux.log import append_log, syslog
-from hasim.simulator.linux.time_formats import MONTHS, to_local_time
+from hasim.simulator.linux.time_formats import format_journal_time
 from hasim.simulator.stack.corosync.conf import ConfSection, read_logfile
 
 if TYPE_CHECKING:
@@ -24,8 +24,7 @@ class LogMessage(NamedTuple):
 
 def format_timestamp(sim: Simulation, milliseconds: bool = False) -> str:
     """Return the current time as the daemons log it."""
-    moment = to_local_time(sim.now, sim.timezone)
-    text = f"{MONTHS[moment.month - 1]} {moment.day:02d} {moment:%H:%M:%S}"
+    text = format_journal_time(sim.now, sim.timezone)
     return f"{text}.{sim.time % 1000:03d}" if milliseconds else text
 
 

@@ -359,8 +359,9 @@ class NodeDaemonStates:
 def list_internal_resources(stack: NodeDaemonStates) -> frozenset[str]:
     """Return the resources that have no process: started fence devices and Pacemaker Remote connections."""
     devices = stack.executor.devices if stack.executor is not None else frozenset()
-    connections = stack.controller.connections if stack.controller is not None else {}
-    return devices | {name for name, connection in connections.items() if not connection.taken}
+    if stack.controller is None or not stack.controller.connections:
+        return devices
+    return devices | {name for name, connection in stack.controller.connections.items() if not connection.taken}
 
 
 def update_stack(sim: Simulation, node: str, **changes: Any) -> None:

@@ -199,23 +199,24 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
         or _repeat_imported_failure(sim, node, request)
         or _call_agent(sim, node, flight)
     )
+    # An agent with several phases may look at its resource only in the first.
+    inspected = flight.inspected or (sim.machines[node], sim.network)
     if outcome.observation:
         flight = replace(flight, observation=outcome.observation)
-    if flight.inspected is None:  # An agent with several phases may look at its resource only in the first.
-        flight = replace(flight, inspected=(sim.machines[node], sim.network))
     remaining_ms = flight.started_at + request.timeout - sim.time
     will_time_out = request.timeout and outcome.after > remaining_ms
     if will_time_out:
         timer = sim.schedule(remaining_ms + KILL_DELAY_MS, events.OperationTimeout(request.resource), node)
         note = outcome.note if isinstance(outcome, ActionPending) else ""
-        _set_in_flight(sim, node, replace(flight, event=timer, note=note))
+        flight = replace(flight, event=timer, inspected=inspected, note=note)
     elif isinstance(outcome, ActionPending):
         timer = sim.schedule(outcome.after, events.AgentStepDue(request.resource), node)
-        _set_in_flight(sim, node, replace(flight, event=timer, phase=outcome.phase, progress=outcome.progress))
+        flight = replace(flight, event=timer, inspected=inspected, phase=outcome.phase, progress=outcome.progress)
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         timer = sim.schedule(outcome.after, exited, node)
-        _set_in_flight(sim, node, replace(flight, event=timer, is_volatile=outcome.is_volatile))
+        flight = replace(flight, event=timer, inspected=inspected, is_volatile=outcome.is_volatile)
+    _set_in_flight(sim, node, flight)
 
 
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from sys import intern
 from types import MappingProxyType
 
 from hasim.core.cib import Dialect, Element
@@ -39,9 +40,9 @@ def build_entry(
 ) -> Element:
     """Build the lrm_rsc_op element for a result, with the given id. A last-failure entry omits some digests."""
     request = _normalize_request(result)
-    attributes = {
-        "id": entry_id,
-        "operation_key": request.name,
+    attributes = {  # Interning the values that recur saves memory in a long session.
+        "id": intern(entry_id),
+        "operation_key": intern(request.name),
         "operation": request.operation,
         "crm-debug-origin": "do_update_resource",
         "crm_feature_set": FEATURE_SETS[sim.dialect],
@@ -52,8 +53,8 @@ def build_entry(
         "call-id": str(call_id),
         "rc-code": str(result.rc),
         "op-status": str(result.status),
-        "interval": str(request.interval),
-        "last-rc-change": str(sim.start + result.started_at // 1000),
+        "interval": intern(str(request.interval)),
+        "last-rc-change": intern(str(sim.start + result.started_at // 1000)),
         "exec-time": "0" if result.repeat else str(result.exec_ms),
         "queue-time": "0",
         **_get_migration_nodes(request),
@@ -113,7 +114,7 @@ def _compute_restart_digest(
         return {}
     restart_names = [name for name in reversed(declared_names) if name not in reloadable]
     digest = compute_parameter_digest(request.parameters, only=restart_names)
-    return {"op-force-restart": f"  {' '.join(restart_names)}  ", "op-restart-digest": digest}
+    return {"op-force-restart": intern(f"  {' '.join(restart_names)}  "), "op-restart-digest": digest}
 
 
 def _compute_secure_digest(request: OperationRequest, declared_names: tuple[str, ...]) -> dict[str, str]:
@@ -123,7 +124,7 @@ def _compute_secure_digest(request: OperationRequest, declared_names: tuple[str,
         return {}
     values = {**request.parameters, **request.meta}
     digest = compute_parameter_digest(values, recurring=request.interval > 0, without=secret_names)
-    return {"op-secure-params": f"  {' '.join(secret_names)}  ", "op-secure-digest": digest}
+    return {"op-secure-params": intern(f"  {' '.join(secret_names)}  "), "op-secure-digest": digest}
 
 
 def get_entry_id(dialect: Dialect, request: OperationRequest) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from hasim.core.cib.duration import parse_duration
-from hasim.core.failcount import get_fail_count
+from hasim.core.failcount import list_reached_thresholds
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision
 from hasim.core.scheduler.diagnostics import (
@@ -150,15 +150,10 @@ def _format_failure(sim: Simulation, failure: FailureDiagnostic) -> LogMessage:
 
 def _format_thresholds(cluster: WorkingSet) -> Iterator[str]:
     """Yield the log lines about resources that have reached their migration threshold on a node."""
-    for leaf in cluster.leaves():
-        if leaf.migration_threshold <= 0:
-            continue
-        for node in cluster.nodes:
-            count = get_fail_count(leaf, node).count
-            if count >= leaf.migration_threshold:
-                why = "due to reaching migration threshold (clean up resource to allow again)"
-                details = f"failures={count} migration-threshold={leaf.migration_threshold}"
-                yield f"{leaf.name} cannot run on {node.name} {why}| {details}"
+    for leaf, node, count in list_reached_thresholds(cluster):
+        why = "due to reaching migration threshold (clean up resource to allow again)"
+        details = f"failures={count} migration-threshold={leaf.migration_threshold}"
+        yield f"{leaf.name} cannot run on {node.name} {why}| {details}"
 
 
 def _format_multiple_active(cluster: WorkingSet) -> Iterator[str]:

@@ -21,9 +21,16 @@ def _replace_child(parent: Element, old: Element | None, new: Element | None) ->
     return parent.with_children([new if child is old else child for child in parent.children])
 
 
+def _find_child(parent: Element, id_: str) -> Element | None:
+    for child in parent.children:
+        if child.attributes.get("id", "") == id_:  # `child.id` would double the time on a node with many histories.
+            return child
+    return None
+
+
 def find_node_state(status: Element, node_id: str) -> Element | None:
     """Return a node's node_state element, or None if it has none."""
-    return next((child for child in status.children if child.id == node_id), None)
+    return _find_child(status, node_id)
 
 
 def put_state(status: Element, node_id: str, values: Mapping[str, str | None]) -> Element:
@@ -90,7 +97,7 @@ def put_resource(
         return status
     lrm = state.first("lrm") or build_lrm(node_id, {})
     resources = lrm.first("lrm_resources") or Element("lrm_resources")
-    old = next((element for element in resources.children if element.id == resource), None)
+    old = _find_child(resources, resource)
     if old is not None and history is not None and LOCK in old.attributes and LOCK not in history.attributes:
         history = history.with_attributes({LOCK: old.get(LOCK)})
     new_resources = _replace_child(resources, old, history)
@@ -104,8 +111,7 @@ def put_resource(
 
 def put_operation(history: Element, operation: Element) -> Element:
     """Replace the entry with the same id in a resource's history, or add a new one at the end."""
-    old = next((element for element in history.children if element.id == operation.id), None)
-    return _replace_child(history, old, operation)
+    return _replace_child(history, _find_child(history, operation.id), operation)
 
 
 def drop_operations(history: Element, ids: frozenset[str]) -> Element:

@@ -15,7 +15,7 @@ from hasim.core.cib import Cib
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import parse_integer
-from hasim.core.failcount import get_fail_count
+from hasim.core.failcount import list_reached_thresholds
 from hasim.core.properties import DEFAULTS
 from hasim.core.roles import MultipleActive
 from hasim.core.scheduler.decision import Decision, schedule
@@ -141,6 +141,8 @@ MAX_ENTRIES: Final = 64
 """Number of cached decisions at which the cache is cleared."""
 LARGE_DECISION_ACTIONS: Final = 500
 """The number of actions at which a decision is too large to cache, because it would occupy several megabytes."""
+MAX_CACHED_ACTIONS: Final = 4000
+"""The number of actions in all cached decisions at which the cache is cleared."""
 
 _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
 
@@ -155,7 +157,7 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
             return decision
     decision = schedule(cib, now, zone=zone)
     if len(decision.actions) < LARGE_DECISION_ACTIONS:
-        if len(_cache) >= MAX_ENTRIES:
+        if len(_cache) >= MAX_ENTRIES or sum(len(old.actions) for _, old in _cache.values()) >= MAX_CACHED_ACTIONS:
             _cache.clear()
         _cache[key] = cib, decision
     return decision
@@ -272,14 +274,7 @@ def _start_transition(sim: Simulation, dc: str) -> None:
 
 def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
-    fail_counts_by_ban = {}
-    for leaf in cluster.leaves():
-        if leaf.migration_threshold <= 0:
-            continue
-        for node in cluster.nodes:
-            count = get_fail_count(leaf, node).count
-            if count >= leaf.migration_threshold:
-                fail_counts_by_ban[leaf.name, node.name] = count
+    fail_counts_by_ban = {(leaf.name, node.name): count for leaf, node, count in list_reached_thresholds(cluster)}
     controller = get_controller(sim, dc)
     for (resource, node_name), count in fail_counts_by_ban.items():
         if (resource, node_name) not in controller.banned:

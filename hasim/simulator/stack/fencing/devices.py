@@ -14,7 +14,9 @@ from functools import lru_cache
 
 from hasim.core.cib import INFINITY, Cib, Element, is_number
 from hasim.core.cib.duration import parse_duration
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import add
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.resource_attributes import get_parameters, iter_ancestry
@@ -144,7 +146,8 @@ def list_configured_devices(sim: Simulation, node: str) -> list[FenceDevice]:
     cib = sim.stacks[node].cib
     if cib is None:
         return []
-    return list(_read_devices_cached(_ConfigurationKey(cib), int(sim.now), sim.timezone, sim.stub_agents))
+    now = 0 if _is_timeless(cib.configuration) else int(sim.now)  # Otherwise, each second needs a new unpacking.
+    return list(_read_devices_cached(_ConfigurationKey(cib), now, sim.timezone, sim.stub_agents))
 
 
 def list_disabled_devices(sim: Simulation, node: str) -> list[FenceDevice]:
@@ -162,19 +165,29 @@ def read_devices(cib: Cib, now: int) -> tuple[FenceDevice, ...]:
     return _read_devices_cached(_ConfigurationKey(cib), now, "UTC", frozenset())
 
 
+_select_dates = select_elements(lambda element: element.tag == "date_expression")
+
+
+@cache_by_identity(16)
+def _is_timeless(configuration: Element) -> bool:
+    return not _select_dates(configuration)
+
+
 class _ConfigurationKey:
     """A configuration as a cache key, compared by identity: unchanged configurations are shared between CIBs."""
 
-    __slots__ = ("cib",)
+    __slots__ = ("cib", "identity")
 
     def __init__(self, cib: Cib) -> None:
         self.cib = cib
+        # A rule can ask for the DC, and the schema decides how the configuration is read.
+        self.identity = id(cib.configuration), cib.root.get("dc-uuid"), cib.root.get("validate-with")
 
     def __hash__(self) -> int:
-        return hash(id(self.cib.configuration))
+        return hash(self.identity)
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _ConfigurationKey) and other.cib.configuration is self.cib.configuration
+        return isinstance(other, _ConfigurationKey) and other.identity == self.identity
 
 
 @lru_cache(maxsize=32)

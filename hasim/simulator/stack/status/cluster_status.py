@@ -5,25 +5,29 @@ from __future__ import annotations
 import json
 import zlib
 from collections import deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import lru_cache
+from typing import NamedTuple
 
 from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.score import format_score
-from hasim.core.failcount import FAILURE_PREFIXES, read_node_fail_counts, sum_fail_counts
+from hasim.core.cib.tree_search import select_elements
+from hasim.core.failcount import FAILURE_PREFIXES, read_set_fail_counts, sum_fail_counts
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n.display import display_text
+from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents import find_agent, is_running
+from hasim.simulator.stack.agents.base import ResourceAgent
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import (
     has_parameter_rules,
@@ -38,6 +42,7 @@ from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, f
 from hasim.simulator.stack.world import Simulation, World
 
 Table = dict[str, dict[str, str]]
+_MAX_REMEMBERED_MACHINES = 64
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,21 +204,24 @@ def _read_transient_attributes(cib: Cib) -> tuple[Table, dict[str, dict[str, int
     attributes: Table = {}
     counts: dict[str, dict[str, int]] = {}
     for state in cib.status.all("node_state"):
+        if (pairs := state.find("transient_attributes", "instance_attributes")) is None:
+            continue
         node = state.get("uname") or ""
-        for pair in _list_nvpairs(state):
-            name = pair.get("name") or ""
-            if not name.startswith(FAILURE_PREFIXES):
-                attributes.setdefault(node, {})[name] = pair.get("value") or ""
-        for instance, count in read_node_fail_counts(state).items():
+        values, own_counts = _split_attributes(pairs)
+        if values:
+            attributes.setdefault(node, {}).update(values)
+        for instance, count in own_counts.items():
             resource, _, _ = instance.partition(":")  # The instances of a unique clone are counted together.
             by_node = counts.setdefault(resource, {})
             by_node[node] = sum_fail_counts([by_node.get(node, 0), count])
     return attributes, counts
 
 
-def _list_nvpairs(state: Element) -> tuple[Element, ...]:
-    section = state.find("transient_attributes", "instance_attributes")
-    return section.children if section is not None else ()
+@cache_by_identity(128)
+def _split_attributes(pairs: Element) -> tuple[dict[str, str], dict[str, int]]:
+    """Return the ordinary attributes and the fail counts in a node's set of transient attributes."""
+    values = {pair.get("name") or "": pair.get("value") or "" for pair in pairs.children}
+    return {name: values[name] for name in values if not name.startswith(FAILURE_PREFIXES)}, read_set_fail_counts(pairs)
 
 
 def read_fail_counts(world: World | Simulation) -> dict[tuple[str, str], int]:
@@ -301,43 +309,83 @@ def _find_running(world: World) -> dict[str, list[str]]:
     cib = get_current_cib(world)
     if cib is None:
         return {}
+    checks = _list_checks(world, cib)
+    running: dict[str, list[str]] = {name: [] for name in checks}
+    for node in sorted(world.machines):
+        for name in _list_running_primitives(world.machines[node], checks):
+            running[name].append(node)
+    for name, check in checks.items():
+        if check.agent is not None and check.agent.in_executor:
+            running[name] = sorted(
+                node for node, stack in world.stacks.items() if name in list_internal_resources(stack)
+            )
+    return running
+
+
+class _RunningCheck(NamedTuple):
+    """How to tell whether a primitive runs: its agent, and the parameters of it and its globally unique instances."""
+
+    agent: ResourceAgent | None
+    common: tuple[Mapping[str, str], ...]
+    by_node: Mapping[str, tuple[Mapping[str, str], ...]]
+
+
+_get_known_checks: Callable[[Element], dict[frozenset[str], dict[str, _RunningCheck]]]
+_get_known_checks = cache_by_identity(8)(lambda _: {})
+
+
+def _list_checks(world: World, cib: Cib) -> dict[str, _RunningCheck]:
+    """Return the check of each primitive. They are reused if they depend only on the configuration."""
     instances = read_unique_instances(cib, int(world.now), world.timezone)
-    return {
-        primitive.id: _list_running_nodes(world, cib, primitive, instances.get(primitive.id, ()))
-        for primitive in list_primitives(cib)
-    }
+    known = {} if instances or has_parameter_rules(cib.configuration) else _get_known_checks(cib.configuration)
+    if world.stub_agents not in known:
+        checks = {}
+        for primitive in list_primitives(cib):
+            unique = instances.get(primitive.id, ())
+            checks[primitive.id] = _RunningCheck(
+                find_agent(*read_agent_names(primitive), world.stub_agents),
+                list_instance_parameters(read_parameters(primitive, cib.configuration), unique),
+                read_parameters_by_node(world, primitive, cib, unique),
+            )
+        known[world.stub_agents] = checks
+    return known[world.stub_agents]
+
+
+_last_checked: dict[str, tuple[Machine, Mapping[str, _RunningCheck], list[str]]] = {}
+
+
+def _list_running_primitives(machine: Machine, checks: Mapping[str, _RunningCheck]) -> list[str]:
+    """Return the primitives that run on a machine. Most inputs leave most machines as they were."""
+    last = _last_checked.get(machine.name)
+    if last is not None and last[0] is machine and last[1] is checks:
+        return last[2]
+    names = []
+    for name, (agent, common, by_node) in checks.items():
+        if agent is not None and not agent.in_executor:
+            for parameters in by_node.get(machine.name, common):
+                if is_running(machine, agent, parameters):
+                    names.append(name)
+                    break
+    if len(_last_checked) >= _MAX_REMEMBERED_MACHINES:
+        _last_checked.clear()
+    _last_checked[machine.name] = machine, checks, names
+    return names
+
+
+_select_uniqueness_options = select_elements(
+    lambda element: element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
+)
 
 
 def read_unique_instances(cib: Cib, now: int, timezone: str) -> dict[str, list[str]]:
     """Map the primitives of globally unique clones to the ids that their agents see, such as ``app:0``."""
     instances: dict[str, list[str]] = {}
-    elements = (*cib.resources.walk(), *cib.rsc_defaults.walk())
     # Unpacking is slow, so skip it if none of the options that make a clone unique is set.
-    if any(
-        element.get("name") in ("globally-unique", "clone-node-max") or element.get("replicas-per-host")
-        for element in elements
-    ):
+    if _select_uniqueness_options(cib.resources) or _select_uniqueness_options(cib.rsc_defaults):
         for leaf in unpack_cached(cib, now, timezone).leaves():
             if leaf.unique and leaf.id != leaf.configured_id:
                 instances.setdefault(leaf.configured_id, []).append(leaf.id)
     return instances
-
-
-def _list_running_nodes(world: World, cib: Cib, primitive: Element, instances: Sequence[str]) -> list[str]:
-    """Return the machines that actually run a primitive or one of its globally unique `instances`."""
-    names = read_agent_names(primitive)
-    agent = find_agent(*names, world.stub_agents)
-    if agent is None:
-        return []
-    if agent.in_executor:
-        return sorted(name for name, stack in world.stacks.items() if primitive.id in list_internal_resources(stack))
-    common = list_instance_parameters(read_parameters(primitive, cib.configuration), instances)
-    by_node = read_parameters_by_node(world, primitive, cib, instances)
-    return sorted(
-        name
-        for name, machine in world.machines.items()
-        if any(is_running(machine, agent, variant) for variant in by_node.get(name, common))
-    )
 
 
 def compute_fingerprint(world: World) -> str:

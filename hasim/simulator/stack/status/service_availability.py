@@ -107,9 +107,11 @@ class ServicePart:
 
     def is_serving(self, machine: Machine) -> bool:
         """Return whether any instance is serving on the machine."""
-        return any(
-            self._resolve(machine).is_serving(machine, parameters) for parameters in self.get_instances(machine.name)
-        )
+        agent = self._resolve(machine)
+        for parameters in self.get_instances(machine.name):  # noqa: SIM110  A generator would double the time.
+            if agent.is_serving(machine, parameters):
+                return True
+        return False
 
     def list_unique_instances(self, machine: Machine) -> list[str]:
         """Return the IDs of the globally unique instances serving on the machine, if the agent distinguishes them."""

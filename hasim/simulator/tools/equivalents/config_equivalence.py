@@ -14,11 +14,13 @@ Different tools write different XML for the same change, so the following are ig
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import format_score, parse_score
+from hasim.core.cib.tree_search import search_tree
 from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.crm.language.normalize import normalize_element
@@ -60,18 +62,29 @@ def is_default_meta_value(cib: Cib, resource: str, name: str, value: str) -> boo
     return element is not None and _ConfigNormalizer(cib).is_default(element, name, value)
 
 
+_list_references = search_tree(lambda element: [element.attributes["id-ref"]] if "id-ref" in element.attributes else [])
+_get_known_forms: Callable[[Element], dict[object, NormalForm]] = cache_by_identity(1000)(lambda _: {})
+
+
 class _ConfigNormalizer:
     """Converts the elements of a configuration to their normal form."""
 
     def __init__(self, cib: Cib) -> None:
-        self.referenced = {
-            id for descendant in cib.configuration.walk() if (id := descendant.get("id-ref")) is not None
-        }
+        self.referenced = frozenset(_list_references(cib.configuration))
         self.defaults = _get_plain_values(cib.rsc_defaults, "meta_attributes")
         self.all_plain = all(is_plain(nvset) for nvset in cib.rsc_defaults.all("meta_attributes"))
         self.ancestors = _index_ancestors(cib.resources)
+        self._context = self.referenced, frozenset(self.defaults), self.all_plain
 
     def normalize(self, element: Element) -> NormalForm:
+        if element.tag != "primitive" or element.id in self.ancestors:
+            return self._build_form(element)
+        forms = _get_known_forms(element)  # Most of a large configuration is primitives that a change leaves alone.
+        if self._context not in forms:
+            forms[self._context] = self._build_form(element)
+        return forms[self._context]
+
+    def _build_form(self, element: Element) -> NormalForm:
         attributes = dict(element.attributes)
         if element.tag in _TAGS_WITH_IGNORED_IDS and element.id not in self.referenced:
             attributes.pop("id", None)
@@ -83,7 +96,7 @@ class _ConfigNormalizer:
         children = [*self._merge_values(element), *(self.normalize(child) for child in self._list_unmerged(element))]
         if element.tag == "configuration":
             children = [child for child in children if child[2]]
-        if element.tag in _UNORDERED:
+        if element.tag in _UNORDERED and len(children) > 1:  # The key of a large section is slow.
             children.sort(key=repr)
         return element.tag, tuple(sorted(attributes.items())), tuple(children)
 

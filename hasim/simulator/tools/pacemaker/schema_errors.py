@@ -7,10 +7,12 @@ element of the section, which the checker reports as extra content.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import lru_cache, partial
 
 from hasim.core.cib import Cib, Element, write_xml
 from hasim.core.cib.schema.enumerations import list_allowed_values
+from hasim.core.cib.tree_search import search_tree
 from hasim.simulator.tools.crm.language.schema import CibSchema
 
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}
@@ -21,15 +23,18 @@ Fault = list[tuple[Element | None, str]]
 
 def format_schema_errors(cib: Cib) -> list[str]:
     """Return the message lines for the first schema error, or an empty list if there are no errors."""
-    schema = CibSchema(cib.root.get("validate-with") or "")
+    search = _make_error_search(CibSchema(cib.root.get("validate-with") or ""))
     for section in (cib.resources, cib.constraints):
-        for element in section.walk():
-            error = next(_find_errors(element, schema), None)
-            if error is not None:
-                first = section.children[0]
-                error.append((first, f"Element {section.tag} has extra content: {first.tag}"))
-                return [_format_line(cib, *line) for line in error]
+        if errors := search(section):
+            first = section.children[0]
+            lines = [*errors[0], (first, f"Element {section.tag} has extra content: {first.tag}")]
+            return [_format_line(cib, *line) for line in lines]
     return []
+
+
+@lru_cache(maxsize=4)
+def _make_error_search(schema: CibSchema) -> Callable[[Element], tuple[Fault, ...]]:
+    return search_tree(partial(_find_errors, schema=schema))
 
 
 def _find_errors(element: Element, schema: CibSchema) -> Iterator[Fault]:

@@ -148,7 +148,7 @@ def run_line(sim: Simulation, node: str, line: str, terminal: Tty | None = None)
         return CommandResult("", error, CONNECTION_LOST, list_unreachable_runs(sim, node, line, error))
     out: list[str] = []
     err: list[str] = []
-    typed, line = line, expand_history(line, sim.machines[node].shell.history)
+    typed, line = line, expand_history(line, sim.machines[node].shell.history.last)
     state = _restore_state(sim, node, line)
     streams = CommandStreams(
         InputStream(terminal=terminal), {1: collect(out, _COST_PER_CHARACTER), 2: collect(err, _COST_PER_CHARACTER)}
@@ -338,7 +338,7 @@ def _restore_state(sim: Simulation, node: str, line: str) -> ShellState:
         state.options = set(kept.options)
     state.cwd, state.previous, state.status = kept.cwd, kept.previous, kept.status
     state.started, state.outer_logins = kept.started, kept.outer_logins
-    state.history = (*kept.history, line) if line.strip() else kept.history
+    state.history = kept.history.append(line) if line.strip() else kept.history
     return state
 
 

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import wraps
+
 from hasim.core.cib import Element, write_xml
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.xml import round_trip_value
@@ -21,18 +24,20 @@ _DEFAULTS = {
 }
 
 
+def _remember_primitives(convert: Callable[[Element], Element]) -> Callable[[Element], Element]:
+    """Convert each primitive once, because most of a large configuration is primitives that a command leaves alone."""
+    recall = cache_by_identity(2000)(convert)
+
+    @wraps(convert)
+    def dispatch(element: Element) -> Element:
+        return recall(element) if element.tag == "primitive" else convert(element)
+
+    return dispatch
+
+
+@_remember_primitives
 def normalize_element(element: Element) -> Element:
     """Remove attributes that have their default value, and move a container's members after its other children."""
-    return _normalize_primitive(element) if element.tag == "primitive" else _normalize(element)
-
-
-@cache_by_identity(2000)
-def _normalize_primitive(primitive: Element) -> Element:
-    """Normalize a primitive once, because most of a large configuration is primitives that a command leaves alone."""
-    return _normalize(primitive)
-
-
-def _normalize(element: Element) -> Element:
     children = [normalize_element(child) for child in element.children]
     if element.tag in CONTAINER_TAGS:
         children.sort(key=lambda child: child.tag in CHILD_TAGS)
@@ -42,6 +47,7 @@ def _normalize(element: Element) -> Element:
     return Element(element.tag, kept, tuple(children), text)
 
 
+@_remember_primitives
 def normalize_for_storage(element: Element) -> Element:
     """Apply the normalization that crm performs on the whole configuration at every commit.
 
@@ -58,6 +64,7 @@ def normalize_for_storage(element: Element) -> Element:
     return element.with_children(children)
 
 
+@_remember_primitives
 def normalize_cibadmin_output(element: Element) -> Element:
     """Return the element as crm reads it from cibadmin, which does not preserve control characters."""
     values = {name: round_trip_value(value) for name, value in element.attributes.items() if not value.isprintable()}

@@ -8,6 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 
 from hasim.core.cib import Element
+from hasim.core.cib.tree_search import search_tree, select_elements
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
     CHILD_TAGS,
@@ -56,9 +57,13 @@ def list_cib_objects(configuration: Element) -> list[CibObject]:
     return sorted(_collect(configuration, (), None), key=lambda item: item.kind.rank)
 
 
+_select_objects = select_elements(lambda element: element.tag in BY_TAG)
+_list_ids = search_tree(lambda element: [element.id] if element.id else [])
+
+
 def _collect(parent: Element, path: tuple[Element, ...], container: CibObject | None) -> Iterator[CibObject]:
+    ancestors = (*path, parent)
     for child in parent.children:
-        ancestors = (*path, parent)
         kind = BY_TAG.get(child.tag)
         inner = container
         if child.tag in DEFAULTS_TAGS and kind is not None:
@@ -68,7 +73,8 @@ def _collect(parent: Element, path: tuple[Element, ...], container: CibObject | 
             item = CibObject(kind, child, ancestors, container if child.tag in CHILD_TAGS else None)
             inner = item if child.tag in CONTAINER_TAGS else container
             yield item
-        yield from _collect(child, ancestors, inner)
+        if child.tag != "primitive" or len(_select_objects(child)) > 1:
+            yield from _collect(child, ancestors, inner)
 
 
 def _get_names(item: CibObject) -> set[str]:
@@ -120,7 +126,7 @@ class ObjectIndex:
         """Return the direct members of a container."""
         return [candidate for candidate in self.items if candidate.parent is item]
 
-    @property
+    @cached_property
     def node_names(self) -> tuple[str, ...]:
         """The names of all nodes, sorted."""
         return tuple(sorted(item.element.get("uname") or "" for item in self.select("node")))
@@ -128,7 +134,7 @@ class ObjectIndex:
     @cached_property
     def known_ids(self) -> frozenset[str]:
         """All ids in use."""
-        return frozenset(element.id for element in self.configuration.walk() if element.id)
+        return frozenset(_list_ids(self.configuration))
 
     def copy_ids(self) -> set[str]:
         """Return a mutable copy of the set of IDs in use."""
