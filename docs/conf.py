@@ -79,12 +79,13 @@ def find_source(app: Sphinx, module: str) -> tuple[str, dict[str, tuple[str, int
     """Return the code of a module and the locations of its definitions, or None to let viewcode find them."""
     if module == "builtins":  # It has no source, and the list of modules would have a broken link to it.
         return "", {}
-    if module != "hasim.replay.replay":
+    bases = {"hasim.replay.replay": "Replay.", "hasim.replay.undo": "UndoableLog.", "hasim.replay.step_log": "StepLog."}
+    if module not in bases:
         return None
-    # viewcode does not find the methods that Session inherits from Replay.
+    # viewcode does not find the methods that Session inherits.
     analyzer = ModuleAnalyzer.for_module(module)
     analyzer.find_tags()
-    return analyzer.code, {name.replace("Replay.", "Session."): tag for name, tag in analyzer.tags.items()}
+    return analyzer.code, {name.replace(bases[module], "Session."): tag for name, tag in analyzer.tags.items()}
 
 
 def setup(app: Sphinx) -> None:

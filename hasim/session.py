@@ -34,6 +34,7 @@ from hasim.explain.runtime_facts import collect_runtime_facts
 from hasim.host_files import read_allowed_mode, read_text, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
+from hasim.replay.accessor import ReplayAccessor
 from hasim.replay.dataframes import build_frame
 from hasim.replay.editing.config_editor import ConfigEditor, pause_before_kill
 from hasim.replay.editing.config_summary import (
@@ -60,7 +61,7 @@ from hasim.replay.log.inputs import (
     SettleAction,
 )
 from hasim.replay.log.steps import Step
-from hasim.replay.replay import Replay, ReplayAccessor
+from hasim.replay.replay import Replay
 from hasim.replay.serialization import ReplayError
 from hasim.replay.state import ReplayMismatch
 from hasim.simulator.linux.time_formats import get_timezone

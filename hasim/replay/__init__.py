@@ -1,6 +1,8 @@
 """The replay log: inputs, their application to a world, scenarios, and the session file format.
 
 ========= =============================================================
+replay    `Replay`, which extends `step_log` (new steps) and `undo`
+accessor  ``session.replay``, the machinery for tools
 log       Inputs, verbs, and the step that applies an input
 scenarios The initial worlds, and the fixed order of the event handlers
 history   What happened

@@ -97,7 +97,7 @@ def _simulate_each_input_once() -> Iterator[None]:
         return replace(run_action(world, given.action), input=given)
 
     with (
-        patch("hasim.replay.replay.run_step", run_input),
+        patch("hasim.replay.step_log.run_step", run_input),
         patch("hasim.replay.sandbox.run_step", run_input),
         patch("hasim.course.lessons.continuation.list_correct_choices", list_answers),
         patch.object(checkpoints, "summarize_status", memoize(checkpoints.summarize_status)),
