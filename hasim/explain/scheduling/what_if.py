@@ -9,6 +9,7 @@ from datetime import UTC, tzinfo
 from hasim.core.cib import Cib, CibError
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.scheduler import Decision, schedule
+from hasim.core.scheduler.unpack.cib import charge_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.transition import simulate_transition
@@ -80,7 +81,9 @@ class WhatIfScheduler:
             return self._decide(compose_edits(*edits)(self.cib), explain=explain)
         decisions = _get_decisions(self.cib)
         key = self.now, self.zone, self.policy, self.sanitized, explain
-        if key not in decisions:
+        if key in decisions:
+            charge_cluster(decisions[key].cluster)  # The work that is counted must not depend on earlier questions.
+        else:
             decisions.clear()  # The CIB of an idle cluster lasts while the time passes.
             decisions[key] = self._decide(self.cib, explain=explain)
         return decisions[key]
