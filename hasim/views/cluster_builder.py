@@ -97,7 +97,7 @@ type ViewSource = SessionLike | World | Cib | ClusterView
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
 # Cache recent views, because several renderers read each world and consecutive animations share one. Worlds are not
 # hashable.
-_RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=4)
+_RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=8)
 
 
 def build_cluster_view(source: ViewSource) -> ClusterView:

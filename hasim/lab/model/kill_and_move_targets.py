@@ -66,9 +66,8 @@ def find_active_nodes(session: Session, resource: str) -> set[str]:
     definition = read_resources(session.world).get(resource)
     if definition and definition.top.promotable:
         return {node for node in session.nodes if is_placed(definition.top, node)}
-    running = session.running()
     names = [leaf.configured_id for leaf in definition.leaves()] if definition else [resource]
-    return {node for name in names for node in running.get(name, ())}
+    return {node for item in build_cluster_view(session).resources if item.id in names for node in item.running}
 
 
 def choose_move_target(session: Session, resource: str) -> str:
