@@ -218,7 +218,9 @@ class Playground:
         self.start.value = _find_start(session)
         self.node_count.disabled = self.start.value == "qdevice"
         node_count = len(session.nodes)
-        self.node_count.value = node_count if node_count in NODE_COUNTS else None
+        with self.node_count.hold_sync():  # New options select the first one, which the browser must not see.
+            self.node_count.options = sorted({*NODE_COUNTS, node_count})  # An opened cluster may have any size.
+            self.node_count.value = node_count
         self._is_refreshing = False
         is_bare = session.replay.scenario == "bare"
         self._nodes_row.layout.display = "none" if is_bare else None

@@ -71,6 +71,15 @@ def test_start_with_a_quorum_device_is_told_from_other_imported_clusters() -> No
     assert (panel.start.value, panel.node_count.disabled) == (None, False)
 
 
+@pytest.mark.slow
+def test_node_list_shows_the_size_of_any_opened_cluster() -> None:
+    panel = open_playground(lang="en")
+    panel.board.controller.open(Session("two-servers", nodes=[f"node{number}" for number in range(1, 9)]))
+    assert (panel.node_count.value, len(panel.board.session.nodes)) == (8, 8)
+    panel.node_count.value = 3
+    assert (panel.node_count.value, len(panel.board.session.nodes)) == (3, 3)
+
+
 @pytest.mark.exhaustive(sample=3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", get_settings())
