@@ -44,6 +44,8 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     }
   };
   look();
+  cut.push(...all(".hasim-on-script :is(.hasim-output, .hasim-log, .hasim-log > samp)").filter(
+    (each) => getComputedStyle(each).overflowY === "auto" && each.scrollHeight > each.clientHeight + 2));
   do {
     board.querySelector(".hasim-step-next").click();
     look();
@@ -154,6 +156,28 @@ def test_origin_of_a_move_stays_within_its_card(lab_page: Any) -> None:
     page.set_viewport_size(PROJECTOR)
     lab_page.open_lab(MOVE_BETWEEN_LONG_NAMES)
     lab_page.wait_for_text(".hasim-fullscreen .hasim-previous-node", "erp-prod-tokyo-01")
+    assert page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX) == [True]
+
+
+FAILOVER_OF_A_FULL_CARD = """from hasim import Cluster
+from hasim.lab import Board
+cluster = Cluster([f"rhel9-node{number}" for number in range(1, 5)])
+names = ["fs_pgdata_volume", "postgresql-primary", "vip_webfront", "ipaddr-replication"]
+for name in names:
+    cluster.add_resource(name, migration_threshold=1)
+cluster.add_group("grp_database", names)
+cluster.kill("postgresql-primary")
+board = Board(cluster)
+board.large = True
+board"""
+
+
+@pytest.mark.exhaustive
+def test_full_card_does_not_scroll_at_any_event(lab_page: Any) -> None:
+    page = lab_page.page
+    page.set_viewport_size(PROJECTOR)
+    lab_page.open_lab(FAILOVER_OF_A_FULL_CARD)
+    page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
     assert page.evaluate(FIND_CLIPPED_ELEMENTS, MIN_FONT_SIZE_PX) == [True]
 
 
@@ -284,11 +308,14 @@ class TestDemos:
         open_demo(notebook, name, lang)
         assert present_remaining_scenes(notebook, f"{name}-{lang}") == []
 
-    def test_output_of_a_scene_leaves_room_for_the_placement_of_three_nodes(self, notebook: Any) -> None:
+    @pytest.mark.parametrize("name", ["07-quorum", "09-maintenance", "17-watchdog"])
+    def test_output_of_a_scene_takes_no_room_from_the_plots(self, name: str, notebook: Any) -> None:
         notebook.page.set_viewport_size(PROJECTOR)
-        open_demo(notebook, "07-quorum", "en")
-        present_remaining_scenes(notebook, "07-quorum-placement")
-        notebook.page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+        open_demo(notebook, name, "en")
+        plot = notebook.page.locator(f".hasim-fullscreen {browser.PLOT}")
+        before = plot.bounding_box()
+        assert present_remaining_scenes(notebook, f"{name}-plots") == []
+        assert plot.bounding_box() == before
         assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
 
     @pytest.mark.parametrize("name", ["07-quorum", "08-fencing"])

@@ -7,6 +7,7 @@ import type { ViewContext } from "../view";
 import { createCaption } from "./caption";
 import type { RenderContext } from "./diagram";
 import { createRenderer, type ResourceBoxes } from "./renderer";
+import { fitOutput } from "./room";
 import {
   applyPresent,
   collectSlots,
@@ -287,12 +288,12 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
     resizeFrame = requestAnimationFrame(() => {
       renderer.measureRoom();
       redraw();
-      fitOutput();
+      fitResult();
     });
   });
   for (const element of [root, viewport]) resizeObserver.observe(element);
-  const fitOutput = () => isPlaying() || currentEvent || renderer.fitOutput();
-  const outputObserver = new MutationObserver(fitOutput);
+  const fitResult = () => isPlaying() || currentEvent || fitOutput(root);
+  const outputObserver = new MutationObserver(fitResult);
   outputObserver.observe(root.closest(".hasim-controls") ?? root, { childList: true, subtree: true });
   window.addEventListener("keydown", skip, { capture: true, signal });
   root.addEventListener(SEEK_EVENT, (event) => seek((event as CustomEvent<Seek>).detail));

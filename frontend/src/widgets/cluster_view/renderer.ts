@@ -162,13 +162,12 @@ export function createRenderer(viewport: HTMLElement) {
     });
   }
 
-  /** Forget the previous cluster's content, and how much the cards and the texts have grown. */
+  /** Forget the previous cluster's content, and how much the cards have grown. */
   function resetSizes() {
     content = undefined;
     layoutKey = "";
-    divider.reset();
   }
 
   const getMoveTimeLeft = () => moveEndTime - performance.now();
-  return { measureResources, measureRoom, show, resetSizes, fitOutput: divider.fitOutput, getMoveTimeLeft };
+  return { measureResources, measureRoom, show, resetSizes, getMoveTimeLeft };
 }

@@ -6,19 +6,34 @@ import { getFontSizes, type Room } from "./layout";
 
 const SPARE_HEIGHT = "--hasim-spare-height";
 const DIAGRAM_HEIGHT = "--hasim-wanted-height";
+const OUTPUT_SCALES = [1, 0.95, 0.9, 0.85, 0.8];
 
 /** Return the pixels of an element's content that are out of view. */
 export const measureHiddenHeight = (element: Element) => element.scrollHeight - element.clientHeight;
+
+/** Condense the output of a scene until it fits beside the diagram, so that the plots keep their size. If nothing helps, it scrolls. */
+export function fitOutput(view: HTMLElement) {
+  const log = view.closest(".hasim-large.hasim-on-script")?.querySelector<HTMLElement>(".hasim-log");
+  const output = log?.closest(".hasim-output");
+  if (!log || !output) return;
+  log.classList.remove("crowded");
+  if ([output, log, ...log.children].every((part) => measureHiddenHeight(part) <= 1)) return;
+  log.classList.add("crowded");
+  for (const scale of OUTPUT_SCALES) {
+    log.style.setProperty("--hasim-output-scale", String(scale));
+    if (log.offsetHeight <= output.clientHeight) return;
+  }
+  log.classList.remove("crowded");
+}
 
 /** Return the functions that size the `viewport` of a diagram. */
 export function createRoomDivider(viewport: HTMLElement) {
   let maxHeight = 0;
   let diagramHeight = 0;
-  let textHeight = 0; // the most that the texts of a scene have needed
   const getBoard = () => viewport.closest<HTMLElement>(".hasim-controls");
 
   function apply() {
-    const spare = Math.max(0, maxHeight - Math.max(diagramHeight, textHeight));
+    const spare = Math.max(0, maxHeight - diagramHeight);
     getBoard()?.style.setProperty(SPARE_HEIGHT, `${spare}px`);
     viewport.style.setProperty(DIAGRAM_HEIGHT, `${diagramHeight}px`);
   }
@@ -29,7 +44,6 @@ export function createRoomDivider(viewport: HTMLElement) {
       getBoard()?.style.removeProperty(SPARE_HEIGHT);
       viewport.style.removeProperty(DIAGRAM_HEIGHT);
       const { clientWidth: width, clientHeight: height } = viewport;
-      if (height !== maxHeight) textHeight = 0;
       maxHeight = height;
       if (diagramHeight) apply();
       const fontSizes = getFontSizes(
@@ -43,23 +57,6 @@ export function createRoomDivider(viewport: HTMLElement) {
       if (height === diagramHeight) return;
       diagramHeight = height;
       apply();
-    },
-
-    /** Make room beside a projector's diagram for the output of a scene. The room stays, so that the plots keep their size. */
-    fitOutput() {
-      const log = viewport.closest(".hasim-large.hasim-on-script")?.querySelector(".hasim-log");
-      const output = log?.closest(".hasim-output");
-      if (!log || !output || !diagramHeight) return;
-      const hidden = [output, log, ...log.children].reduce((sum, part) => sum + measureHiddenHeight(part), 0);
-      if (hidden <= 1) return;
-      textHeight = output.getBoundingClientRect().bottom - viewport.getBoundingClientRect().top + hidden;
-      apply();
-    },
-
-    /** Give back the room that was made for the output of scenes. */
-    reset() {
-      textHeight = 0;
-      if (diagramHeight) apply();
     },
   };
 }

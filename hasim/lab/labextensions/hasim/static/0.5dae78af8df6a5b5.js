@@ -430,7 +430,9 @@
   & :is(.hasim-node.crowded .helper, .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
   & :is(.overflowing :is(.hasim-detail, .hasim-previous-node), .overflowing.fencing > * > .hasim-node-state) { display: none; }
   & .hasim-shared-note { padding: 0 .3em; color: var(--hasim-view-foreground); font-size: var(--hasim-small-text); font-weight: 600; }
-  & .overflowing > .hasim-node-footer { line-height: 1; }
+  /* A card that cannot grow any more gives up what it can before it scrolls. */
+  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { padding-bottom: .15em; font-stretch: semi-condensed; line-height: 1; }
+  & .hasim-node.overflowing :is(.hasim-vacancy, .hasim-group-name, .hasim-group:not(:has(.hasim-resource))) { display: none; }
   & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .15em; min-width: 0; padding: 0 .4em .25em;
     border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
@@ -720,7 +722,7 @@
   white-space: pre-wrap; overflow-wrap: anywhere; font-size: var(--hasim-min-font-size); line-height: 1.2; }
 .hasim-large .hasim-log { display: flex; flex-direction: column; box-sizing: border-box; max-height: 11.5vh; overflow: auto; }
 .hasim-large .hasim-log > samp { flex: none; }
-/* A scene omits routine output. The audience is meant to read the rest, so it gets the room that it needs. */
+/* A scene omits routine output. The audience is meant to read the rest, so it gets more room. */
 .hasim-large.hasim-on-script {
   & .hasim-output { height: auto; min-height: 11.5vh; }
   & :is(.hasim-output, .hasim-log) { max-height: 36vh; }
@@ -729,6 +731,14 @@
   & .hasim-output .hasim-log:has(> :nth-child(3 of span)) {
     max-height: none !important;
     & > samp { flex: none; max-height: 4.8em; }
+  }
+  /* More text fits in a proportional font; see room.ts. */
+  & .hasim-output .hasim-log.crowded {
+    --hasim-output-scale: 1;
+    max-height: none !important; padding-block: .15em; overflow: clip; white-space: pre-line;
+    font: semi-condensed calc(var(--hasim-output-scale) * var(--hasim-min-font-size)) / 1 var(--jp-ui-font-family, sans-serif);
+    & > samp { flex: none; max-height: none !important; overflow: visible; }
+    &:has(> samp) > span { color: var(--hasim-muted); }
   }
 }
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
