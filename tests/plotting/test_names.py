@@ -82,3 +82,8 @@ def test_least_size_of_both_plots_has_whole_names_and_does_not_follow_the_histor
     assert measure_plots_size(cluster) == size
     svg, _, _ = render_moments(cluster, (), (size[0] + 1, 300), LIGHT, lang="en")
     assert "<title>" not in svg
+
+
+def test_domain_is_dropped_even_if_only_some_names_have_it() -> None:
+    names = ["db1", "app-server-01.corp.example.com", "app-server-02.corp.example.com"]
+    assert list(shorten_names(names, 80, 10).values()) == ["db1", "app-server-01", "app-server-02"]
