@@ -308,7 +308,7 @@ class TestDemos:
         open_demo(notebook, name, lang)
         assert present_remaining_scenes(notebook, f"{name}-{lang}") == []
 
-    @pytest.mark.parametrize("name", ["07-quorum", "09-maintenance", "17-watchdog"])
+    @pytest.mark.parametrize("name", ["07-quorum", "09-maintenance", "21-ocf-agent"])
     def test_output_of_a_scene_takes_no_room_from_the_plots(self, name: str, notebook: Any) -> None:
         notebook.page.set_viewport_size(PROJECTOR)
         open_demo(notebook, name, "en")
@@ -316,6 +316,13 @@ class TestDemos:
         before = plot.bounding_box()
         assert present_remaining_scenes(notebook, f"{name}-plots") == []
         assert plot.bounding_box() == before
+        assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
+
+    def test_crowded_card_leaves_room_for_the_placement_of_three_nodes(self, notebook: Any) -> None:
+        notebook.page.set_viewport_size(PROJECTOR)
+        open_demo(notebook, "17-watchdog", "en")
+        assert present_remaining_scenes(notebook, "17-watchdog-placement") == []
+        notebook.page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
         assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
 
     @pytest.mark.parametrize("name", ["07-quorum", "08-fencing"])

@@ -43,7 +43,7 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
 }
 
 /** Add a class to the cards whose content does not fit, and return them. */
-function markOverflow(diagram: HTMLElement, className: "crowded" | "overflowing") {
+function markOverflow(diagram: HTMLElement, className: "crowded" | "condensed" | "overflowing") {
   const cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")].filter(
     (card) => measureHiddenHeight(card) > 1,
   );
@@ -101,8 +101,8 @@ export function createRenderer(viewport: HTMLElement) {
 
   /** Condense the cards whose content does not fit. If that is not enough, all cards grow for good, and at last they scroll. */
   function fitCards(diagram: HTMLElement) {
-    const crowded = markOverflow(diagram, "crowded");
-    const overflowing = crowded.filter((card) => measureHiddenHeight(card) > 1);
+    if (!markOverflow(diagram, "crowded").length) return;
+    const overflowing = markOverflow(diagram, "condensed").filter((card) => measureHiddenHeight(card) > 1);
     if (!overflowing.length) return;
     const needed = Math.max(...overflowing.map((card) => card.scrollHeight + CARD_EDGE_PX)) / layout.size;
     layout = { ...layout, cardHeight: Math.max(layout.cardHeight, needed) };

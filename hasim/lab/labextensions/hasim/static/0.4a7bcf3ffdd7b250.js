@@ -428,11 +428,11 @@
   & .hasim-node-body { display: flex; flex-direction: column; gap: .2em; }
   & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { overflow: hidden auto; scrollbar-width: thin; }
   & :is(.hasim-node.crowded .helper, .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
-  & :is(.overflowing :is(.hasim-detail, .hasim-previous-node), .overflowing.fencing > * > .hasim-node-state) { display: none; }
+  & :is(.overflowing :is(.hasim-detail, .hasim-group-name, .hasim-previous-node), .overflowing.fencing > * > .hasim-node-state) { display: none; }
   & .hasim-shared-note { padding: 0 .3em; color: var(--hasim-view-foreground); font-size: var(--hasim-small-text); font-weight: 600; }
-  /* A card that cannot grow any more gives up what it can before it scrolls. */
-  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { padding-bottom: .15em; font-stretch: semi-condensed; line-height: 1; }
-  & .hasim-node.overflowing :is(.hasim-vacancy, .hasim-group-name, .hasim-group:not(:has(.hasim-resource))) { display: none; }
+  & .condensed > :is(.hasim-node-body, .hasim-node-footer) { font-stretch: semi-condensed; line-height: 1; }
+  & .hasim-node.condensed :is(.hasim-vacancy, .hasim-group:not(:has(.hasim-resource))) { display: none; }
+  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { padding-bottom: .15em; } /* for the descenders */
   & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .15em; min-width: 0; padding: 0 .4em .25em;
     border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
@@ -735,7 +735,7 @@
   /* More text fits in a proportional font; see room.ts. */
   & .hasim-output .hasim-log.crowded {
     --hasim-output-scale: 1;
-    max-height: none !important; padding-block: .15em; overflow: clip; white-space: pre-line;
+    max-height: none !important; padding: 0 .2em .05em; overflow: clip; white-space: pre-line; letter-spacing: -.02em;
     font: semi-condensed calc(var(--hasim-output-scale) * var(--hasim-min-font-size)) / 1 var(--jp-ui-font-family, sans-serif);
     & > samp { flex: none; max-height: none !important; overflow: visible; }
     &:has(> samp) > span { color: var(--hasim-muted); }
@@ -750,6 +750,7 @@
 .hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
 .hasim-large .hasim-cluster-view .hasim-viewport { flex: 1 1 0; height: auto; word-break: keep-all; }
 .hasim-large .hasim-cluster-view .hasim-device.gateway.unneeded:not(:only-child) .hasim-device-title { display: none; }
+@container (width < 35em) { .hasim-large .hasim-diagram:lang(ja) .hasim-device.gateway.unneeded .hasim-device-title { display: none; } }
 /* A shared disk is wide. It may take more lines beside the placement graph, and in Japanese, whose labels are wider. */
 .hasim-large .hasim-cluster-view .hasim-devices:has(> .disk) { gap: .3em; }
 .hasim-large:has(.hasim-shows-placement) .hasim-device.disk, .hasim-large .hasim-diagram:lang(ja) .hasim-device.disk { flex: initial !important; overflow-wrap: anywhere; }
