@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from hasim.replay import replay, sandbox, state
+from hasim.replay import sandbox, state, step_log
 from hasim.replay.log.inputs import SessionInput
 from hasim.replay.log.steps import Step
 from hasim.simulator.stack import World
@@ -20,7 +20,7 @@ from hasim.simulator.stack import World
 _world_cache: dict[str, World] = {}
 _setup_cache: dict[str, tuple[Step, ...]] = {}
 _step_cache: dict[tuple[int, str, bool], tuple[World, Step]] = {}
-_play, _start_world, _prepare = replay.run_step, state.build_initial_world, state.run_setup_steps
+_play, _start_world, _prepare = step_log.run_step, state.build_initial_world, state.run_setup_steps
 
 
 def run_step_cached(world: World, entry: SessionInput) -> Step:
@@ -49,7 +49,7 @@ def run_setup_cached(world: World, header: Mapping[str, Any]) -> tuple[Step, ...
 
 @pytest.fixture(autouse=True)
 def _memoize(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(replay, "run_step", run_step_cached)
+    monkeypatch.setattr(step_log, "run_step", run_step_cached)
     monkeypatch.setattr(state, "build_initial_world", build_world_cached)
     monkeypatch.setattr(state, "run_setup_steps", run_setup_cached)
 
