@@ -138,11 +138,11 @@ def _is_idle(decision: Decision) -> bool:
 
 
 MAX_ENTRIES: Final = 64
-"""Number of cached decisions at which the cache is cleared."""
+"""The maximum number of cached decisions."""
 LARGE_DECISION_ACTIONS: Final = 500
 """The number of actions at which a decision is too large to cache, because it would occupy several megabytes."""
 MAX_CACHED_ACTIONS: Final = 4000
-"""The number of actions in all cached decisions at which the cache is cleared."""
+"""The maximum number of actions in all cached decisions."""
 
 _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
 
@@ -157,10 +157,22 @@ def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
             return decision
     decision = schedule(cib, now, zone=zone)
     if len(decision.actions) < LARGE_DECISION_ACTIONS:
-        if len(_cache) >= MAX_ENTRIES or sum(len(old.actions) for _, old in _cache.values()) >= MAX_CACHED_ACTIONS:
-            _cache.clear()
         _cache[key] = cib, decision
+        _forget_old_decisions()
     return decision
+
+
+def forget_decisions() -> None:
+    """Empty the cache of `schedule_cached`."""
+    _cache.clear()
+
+
+def _forget_old_decisions() -> None:
+    actions = 0
+    for count, (key, (_, decision)) in enumerate(reversed(_cache.copy().items()), 1):
+        actions += len(decision.actions)
+        if count > MAX_ENTRIES or actions > MAX_CACHED_ACTIONS:
+            _cache.pop(key, None)
 
 
 SCHEDULER_DELAY_MS = 15
