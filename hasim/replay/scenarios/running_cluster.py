@@ -10,6 +10,7 @@ from hasim.core.cib import Cib, CibError, Element
 from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.cib.ids import find_invalid_ids
 from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.cib.schema.structure import has_removed_options
 from hasim.replay.scenarios.bare_servers import build_machines, build_world
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
@@ -240,9 +241,16 @@ def adopt_config(sim: Simulation, imported: Cib) -> Cib:
     merged = current.with_section(configuration)
     # Turn off validation if the import had none, or has options that the current schema rejects.
     is_outdated = has_removed_options(configuration) and not has_legacy_schema(current)
-    if is_outdated or imported.root.get("validate-with") == "none":
+    if is_outdated or imported.root.get("validate-with") == "none" or _is_too_new(imported, merged):
         merged = merged.with_root_attributes({"validate-with": "none"})
     return _copy_dc_properties(merged, current)
+
+
+def _is_too_new(imported: Cib, merged: Cib) -> bool:
+    """Return whether only the import's own schema accepts it. The cluster would then refuse every change."""
+    if imported.root.get("validate-with") in (None, merged.root.get("validate-with")):
+        return False
+    return bool(find_schema_violations(merged)) and not find_schema_violations(imported)
 
 
 def _merge_nodes(imported: Cib, current: Cib) -> Element:

@@ -256,3 +256,11 @@ def test_cloned_stub_is_down_while_the_address_is_on_a_node_without_it() -> None
     assert session.downtime("proxies").empty
     session.kill("proxy", host)
     assert session.downtime("proxies")["seconds"].sum() > 1
+
+
+def test_import_with_a_newer_schema_than_its_version_accepts_changes() -> None:
+    job = primitive("job", "ocf:pacemaker:Stateful").replace('name="monitor"', 'name="monitor" role="Promoted"')
+    session = Session.from_config(cib(promotable(job, "jobs"), **{"dc-version": "1.1.19"}))
+    node = session.nodes[0]
+    session.standby(node)
+    assert node not in get_roles(session, "job")
