@@ -93,6 +93,8 @@ def measure_clicks(session: Session) -> Times:
         if number == 0:  # The round before has imported the commands.
             times.clear()
         hosts = [node for node in session.nodes if list_killable(session, node)]
+        if not hosts:
+            sys.exit("Nothing runs in this cluster, or a kill has stopped it. Choose another file.")
         node = hosts[number % len(hosts)]
         resources = list_killable(session, node)
         service = find_top_level_id(session, resources[0])
