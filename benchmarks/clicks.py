@@ -25,7 +25,8 @@ if TYPE_CHECKING:
     from hasim import Session
 
 TUTORIAL, LARGE = "lesson 1", "16 nodes, 100 resources"
-ROUNDS = 2
+ROUNDS = 3
+"""An odd number, so that the median ignores a round that has a full garbage collection."""
 type Times = dict[str, list[tuple[float, float]]]
 """The milliseconds of each click and of its plots, by the kind of click."""
 
