@@ -46,7 +46,7 @@ def run_command(card: Any, line: str) -> None:
 def solve_fencing_task(page: Any, number: int) -> None:
     card = find_card(page, "task-3", number)
     device = get_exercise("exam/protect", number).list_solution()[0]["run"]
-    run_command(card, f"{device}; crm configure property stonith-enabled=true; sleep 30")
+    run_command(card, f"{device}; crm configure property no-quorum-policy=stop stonith-enabled=true; sleep 30")
     card.locator(".hasim-exercise-check").click()
     card.get_by_text(translate("exercise.passed", "en")).wait_for()
 
