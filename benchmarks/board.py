@@ -6,8 +6,6 @@ Each time is also reported relative to a baseline from the same run, in which ma
 session as SVG. This ratio depends less on the machine and its load.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import statistics

@@ -6,8 +6,6 @@ Before each cell, a node loses power. The cells are visited in random order. The
 the limit. "Background" is the work that the kernel does in small pieces while the learner reads the first section.
 """
 
-from __future__ import annotations
-
 import random
 import statistics
 import sys

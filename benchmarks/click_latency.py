@@ -11,8 +11,6 @@ so is the time from a click on Next until the diagram and the plots have been pa
 Typing in the terminal is timed from the key press to the next render, and must not send messages to the kernel.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import sys

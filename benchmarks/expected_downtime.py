@@ -3,8 +3,6 @@
 python benchmarks/expected_downtime.py [large]
 """
 
-from __future__ import annotations
-
 import resource
 import sys
 import time

@@ -6,8 +6,6 @@ A new process gets the page's handshake, and then opens the cells that the page 
 notebooks are those that release 0.1.0 saved, once with their work and once without it.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import statistics

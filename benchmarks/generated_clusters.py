@@ -1,7 +1,5 @@
 """Generate clusters of any size, with the groups and constraints that are typical of large clusters."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 
 

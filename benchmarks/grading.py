@@ -4,8 +4,6 @@ Each learner hands in a solved task of each lesson, and no two sessions are equa
 To compare with another version, pass the Python of its environment. This needs Linux or macOS.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import json

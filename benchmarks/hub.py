@@ -10,8 +10,6 @@ interface with `binder/hub/jupyterhub_config.py`. The hub and its child processe
 exits, or after 30 minutes at the latest.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -4,8 +4,6 @@ As in JupyterLab, all requests go to the hub's public URL: the login form, the s
 scripts, the REST calls, and the kernel's WebSocket.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Latency and resource usage measurements for a class of learners."""
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import time

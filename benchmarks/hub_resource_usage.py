@@ -1,7 +1,5 @@
 """Measure the memory and CPU time of each learner's processes and of the hub (Linux only)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ Each incident is opened in a new fork of a process that has only imported hasim,
 status is 1 if a limit is exceeded.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from multiprocessing import get_context

@@ -7,8 +7,6 @@ delays. Sizes are reported uncompressed and, in parentheses, with gzip applied t
 browser processes and depends less on the load of the machine than the elapsed time does.
 """
 
-from __future__ import annotations
-
 import gzip
 import sys
 import tempfile

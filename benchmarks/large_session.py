@@ -5,8 +5,6 @@ python benchmarks/large_session.py [ACTIONS]
 Set PYTHONPATH to another checkout to measure that one. The digest shows whether both have the same outages.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from pathlib import Path

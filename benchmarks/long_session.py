@@ -5,8 +5,6 @@ python benchmarks/long_session.py [KILLS]
 Set PYTHONPATH to another checkout to measure that one. The digest shows whether both have the same outages and events.
 """
 
-from __future__ import annotations
-
 import hashlib
 import random
 import sys

@@ -9,8 +9,6 @@ are expensive, so the rate is also given for power, cable, link and standby even
 The second compares the wall-clock time of one and two processes. The third times ``hasim check`` on a large cluster.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

@@ -6,8 +6,6 @@ With --against, another checkout of hasim is measured in alternating processes. 
 simulation, because it shares its samples with the timeline.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import statistics

@@ -6,8 +6,6 @@ A move is measured until its plot and its causes are ready. The states that its 
 which is reported separately. Moves and Kills alternate, so that the load of the computer affects both alike.
 """
 
-from __future__ import annotations
-
 import statistics
 import sys
 import time

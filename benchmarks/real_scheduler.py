@@ -1,7 +1,5 @@
 """Time the real scheduler with its built-in profiler, for comparison with hasim."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -6,8 +6,6 @@ The inputs are the tutorial's CIB, generated clusters of 32 nodes with 250 to 20
 FOLDER, if given. Both schedulers are measured in CPU time, so other load on the machine has little effect.
 """
 
-from __future__ import annotations
-
 import statistics
 import sys
 import tempfile

@@ -8,8 +8,6 @@ first lesson's Board has its first frame. Each is measured twice, before and aft
 that Binder needs to pull the image and start the container is not included.
 """
 
-from __future__ import annotations
-
 import os
 import secrets
 import socket

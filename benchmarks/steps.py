@@ -6,8 +6,6 @@ Each step is checked, with its hints, at the start and after each input of its s
 processes, and only the checks are timed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import statistics

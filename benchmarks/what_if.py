@@ -5,8 +5,6 @@ python benchmarks/what_if.py
 A slider move after ten actions, including its image, may cost at most three times a Kill with its plots.
 """
 
-from __future__ import annotations
-
 import gc
 import statistics
 import sys

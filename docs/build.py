@@ -10,8 +10,6 @@ Examples:
     python docs/build.py --lessons 01,05 only the lessons whose names start with these prefixes; "" for none
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import os

@@ -1,7 +1,5 @@
 """Sphinx configuration, which docs/build.py copies to the build directory."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sphinx.application import Sphinx

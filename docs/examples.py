@@ -25,8 +25,6 @@ any other type require one.
 To run Python code without showing it, put it in a comment whose first line is ``<!-- setup``.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -3,8 +3,6 @@
 A comment such as `<!-- course -->` in `index.md` or `index-ja.md` marks where the site build inserts each part.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Callable

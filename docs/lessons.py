@@ -3,8 +3,6 @@
 ``python -m docs.lessons [NUMBER ...]`` runs the lessons and updates their previews. Building the site runs no lesson.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

@@ -1,7 +1,5 @@
 """Reduce the outputs of an executed lesson to previews, which need no kernel, scripts, or style sheets."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ it to ``CITATION.cff`` and gives the READMEs their launch badges and their links
 library, so that it can run before hasim is installed.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

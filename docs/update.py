@@ -1,7 +1,5 @@
 """Regenerate the tables and the quoted output in the documentation: ``python -m docs.update [PAGE ...]``."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import runpy

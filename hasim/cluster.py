@@ -1,7 +1,5 @@
 """`Cluster`, a session that starts with running nodes and no resources. Its methods are those of `hasim.session`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from html import escape
 from numbers import Integral

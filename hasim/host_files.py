@@ -1,7 +1,5 @@
 """Access to the real file system of the computer that runs hasim."""
 
-from __future__ import annotations
-
 import errno
 import os
 import re

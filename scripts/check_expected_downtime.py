@@ -7,8 +7,6 @@ difference exceeds three standard errors. Every design uses the same seeds, so t
 correlated. With the defaults, a run takes about 25 minutes.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Callable
 from functools import partial

@@ -5,8 +5,6 @@ python -m scripts.compare_demos [DEMO ...] [--lang ja] [--settings NUMBER]
 Under each comparison are the events of both runs. Read them side by side: no test can tell whether a sentence is fair.
 """
 
-from __future__ import annotations
-
 import argparse
 import warnings
 from collections.abc import Iterator, Sequence

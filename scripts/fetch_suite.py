@@ -6,8 +6,6 @@
 The files keep Pacemaker's license and are written to the reference folder (see tests/README.md).
 """
 
-from __future__ import annotations
-
 import argparse
 import io
 import json

@@ -1,7 +1,5 @@
 """Build the JupyterLite site for tests, and serve it while recording requests to other servers."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import json

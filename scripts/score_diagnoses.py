@@ -17,8 +17,6 @@ refused because the slipped command did not create its operand, or matches the c
 Lessons cause faults on purpose, so the first finding that the lesson's own diagnosis lacks is scored as well.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

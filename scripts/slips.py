@@ -3,8 +3,6 @@
 To print the slips of a range of seeds, run `python -m scripts.slips 1-40`.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import sys

@@ -1,7 +1,5 @@
 """Shared pytest fixtures."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import subprocess

@@ -1,7 +1,5 @@
 """Tests that names from an untrusted configuration cannot inject code into suggested commands."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Tests for the package's data files."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from pathlib import Path

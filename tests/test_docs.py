@@ -1,7 +1,5 @@
 """Tests that the documentation is up to date, has no broken links, and builds without warnings."""
 
-from __future__ import annotations
-
 import os
 import re
 import runpy

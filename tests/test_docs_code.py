@@ -1,7 +1,5 @@
 """Tests that every documentation code block is run or explicitly exempt. See docs/examples.py for the markers."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

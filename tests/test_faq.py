@@ -1,7 +1,5 @@
 """Tests that each FAQ entry is reproduced in five lines and that its answer starts with the actual cause."""
 
-from __future__ import annotations
-
 import pytest
 
 from docs.generators.questions import PAGES, QUESTIONS, FaqEntry, render_page

@@ -1,7 +1,5 @@
 """Tests for the files that the front end derives from Python definitions."""
 
-from __future__ import annotations
-
 from typing import Literal, NotRequired, TypedDict
 
 from scripts.frontend_types import format_interfaces, generate_files

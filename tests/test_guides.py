@@ -1,7 +1,5 @@
 """Tests that public tutorials can be followed from bare servers. See `tests.support.guides` for the format."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from pathlib import Path
 

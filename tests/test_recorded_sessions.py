@@ -8,8 +8,6 @@ An input line may have these additional keys:
 * ``lines``: the lines of the standard output in any order, without continuation backslashes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that the release metadata is consistent."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Tests that every imported distribution is declared as a direct dependency."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

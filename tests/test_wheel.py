@@ -1,7 +1,5 @@
 """Tests that the wheel builds, installs outside the source tree, and includes the lessons."""
 
-from __future__ import annotations
-
 import csv
 import json
 import os

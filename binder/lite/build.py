@@ -11,8 +11,6 @@ cell, and pandas when a cell needs it, from Pyodide's distribution. It verifies 
 FOLDER caches the downloads. It defaults to a temporary directory.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Generate the tables of docs/reference/commands.md from the command definitions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from importlib import import_module
 

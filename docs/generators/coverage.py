@@ -1,7 +1,5 @@
 """Generate the tables that describe what is simulated, from the code and the conformance results."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Generate the crmsh and pcs reference from the equivalents that the Board displays."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator, Mapping

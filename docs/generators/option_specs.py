@@ -1,7 +1,5 @@
 """Classify the options of every program as effective, ignored or unsupported."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@
 that the pages are up to date and that each explanation names the right cause.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import tomllib

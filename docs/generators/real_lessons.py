@@ -1,7 +1,5 @@
 """Generate the tables of the lessons, tasks, incidents, and slips that have been replayed on real nodes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

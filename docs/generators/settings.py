@@ -1,7 +1,5 @@
 """Generate the tables of docs/reference/settings.md."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

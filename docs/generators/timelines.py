@@ -4,8 +4,6 @@ The incidents were recorded on a loaded machine with Pacemaker 2.1.5 and Corosyn
 and a monitor interval of 10 s.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

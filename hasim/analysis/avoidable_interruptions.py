@@ -3,8 +3,6 @@
 A setting is reported only if a simulation shows the interruption, and a second one with the suggested setting does not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import product

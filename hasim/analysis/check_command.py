@@ -1,7 +1,5 @@
 """The logic of ``hasim check FILE``, without file access."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from concurrent.futures import Executor

@@ -1,7 +1,5 @@
 """Configuration errors that only a running cluster reveals. `hasim.explain.mistakes.checks` finds the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final

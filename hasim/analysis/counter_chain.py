@@ -7,8 +7,6 @@ A failure timeout is a fixed time, which a Markov chain can only approximate by 
 error shrinks in proportion to their number, so the results for a few numbers are extrapolated to infinitely many.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Explain why a trace ends in an outage, and find a preventive change that is verified by simulation."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 The results come from a simulation or from the scheduler alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 

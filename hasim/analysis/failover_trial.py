@@ -1,7 +1,5 @@
 """Test whether a service survives given kinds of faults on each node in turn."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple

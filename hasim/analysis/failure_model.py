@@ -1,7 +1,5 @@
 """What fails and how it is repaired, for both the expected downtime and a random history."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from enum import StrEnum

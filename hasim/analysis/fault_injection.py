@@ -1,7 +1,5 @@
 """Inject one disturbance into a world, measure its effect on each service, and detect endless recovery."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

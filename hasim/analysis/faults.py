@@ -1,7 +1,5 @@
 """Enumerate the faults and administrator actions that can happen to a cluster, and convert them to session inputs."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A state is a cluster at rest. Each event is simulated once from each state, whic
 on the way. The rates are applied afterward, so other rates need no new simulation unless they make other states likely.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple

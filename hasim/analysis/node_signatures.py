@@ -6,8 +6,6 @@ search is too fine for this purpose, because it keeps operation histories, and t
 The order of the nodes is ignored. It decides only between nodes with equal scores on which a resource is not running.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The expected time that a continuous-time Markov chain spends in each state during a period."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext

@@ -1,7 +1,5 @@
 """The short name of an outage's cause, from the events that led to it and from the diagnosis that Why? gives."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import StrEnum
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """Collect the results of an outage search as plain data for the formatters."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress

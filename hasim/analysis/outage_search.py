@@ -1,7 +1,5 @@
 """Search a cluster for outages: all single faults first, then sequences of events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Executor
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 It has real timers and overlapping events, and compares no states, so it is an independent check of the Markov chain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from heapq import merge
 from math import inf

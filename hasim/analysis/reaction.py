@@ -1,7 +1,5 @@
 """Simulate one failure or repair until the cluster has come to rest, and measure the downtime on the way."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Sequence
 from typing import Final, NamedTuple

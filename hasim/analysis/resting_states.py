@@ -1,7 +1,5 @@
 """The states of the Markov chain: a cluster at rest, and what can happen to it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 

@@ -4,8 +4,6 @@ The state key ignores timestamps, process ids and logs. Symmetry reduction injec
 interchangeable nodes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass

@@ -1,7 +1,5 @@
 """The worlds that the outage search reaches by sequences of faults and administrator actions."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Executor

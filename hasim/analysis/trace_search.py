@@ -3,8 +3,6 @@
 Equivalent states are expanded once, and a sequence is reported only if none of its events can be omitted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations

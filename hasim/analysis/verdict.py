@@ -1,7 +1,5 @@
 """The verdict of a check, shared by the command line, the Python API and the Board."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final

@@ -4,8 +4,6 @@ Worlds are too large to send between processes. Workers receive the session text
 not cached, and return only summaries.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections import OrderedDict, deque
 from collections.abc import Callable, Hashable, Iterable, Iterator

@@ -4,8 +4,6 @@ Each subcommand is a module that defines ``EXAMPLES``, ``add_arguments(parser)``
 the selected subcommand is imported.
 """
 
-from __future__ import annotations
-
 import errno
 import logging
 import os

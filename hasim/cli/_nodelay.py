@@ -3,8 +3,6 @@
 Without it, Nagle's algorithm and delayed acknowledgments add up to 40 ms to the response to every click.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection

@@ -1,7 +1,5 @@
 """The argument parser and the argument types that the subcommands share."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """``hasim build``: verify lesson sources, and write their notebooks, checkpoints, and compiled files."""
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from collections.abc import Iterator, Sequence

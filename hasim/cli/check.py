@@ -1,7 +1,5 @@
 """``hasim check``: search a configuration for outages."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 

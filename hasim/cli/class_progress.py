@@ -1,7 +1,5 @@
 """``hasim class``: show each learner's progress, from the autosaved sessions."""
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from collections.abc import Mapping

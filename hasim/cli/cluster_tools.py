@@ -1,7 +1,5 @@
 """``hasim PROGRAM``: run a cluster tool on a CIB file."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

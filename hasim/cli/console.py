@@ -1,7 +1,5 @@
 """Exit statuses, error messages and progress output of the subcommands."""
 
-from __future__ import annotations
-
 import os
 import re
 import struct

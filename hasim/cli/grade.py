@@ -1,7 +1,5 @@
 """``hasim grade``: grade the notebooks and session files of a class."""
 
-from __future__ import annotations
-
 import os
 import sys
 from argparse import ArgumentTypeError, Namespace

@@ -1,7 +1,5 @@
 """The part of ``hasim grade`` that writes the file for Moodle or Canvas, and says what to do with it."""
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """URLs that open a lesson or a session on Binder, a JupyterHub or the JupyterLite site."""
 
-from __future__ import annotations
-
 import re
 from pathlib import PurePosixPath
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """``hasim link``: print the URLs that open a lesson or a session without an installation."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 from importlib.metadata import metadata
 

@@ -1,7 +1,5 @@
 """``hasim new``: create a lesson source from the template or from a built-in lesson."""
 
-from __future__ import annotations
-
 import os
 from argparse import Namespace
 from importlib.resources import files

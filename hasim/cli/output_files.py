@@ -1,7 +1,5 @@
 """Write the files that subcommands export."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

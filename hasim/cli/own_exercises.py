@@ -1,7 +1,5 @@
 """The ``--exercises`` option of ``hasim grade`` and ``hasim class``."""
 
-from __future__ import annotations
-
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import CommandError, ExitStatus, report_read_errors
 from hasim.course.errors import ExerciseError

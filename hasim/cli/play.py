@@ -1,7 +1,5 @@
 """``hasim play``: replay a saved session."""
 
-from __future__ import annotations
-
 import json
 from argparse import Namespace
 

@@ -1,7 +1,5 @@
 """The executors of ``hasim check``: a local process pool or a Dask cluster."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

@@ -1,7 +1,5 @@
 """``hasim report``: export a saved session as an HTML report."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from hasim.cli.arguments import CommandParser

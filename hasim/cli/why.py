@@ -1,7 +1,5 @@
 """``hasim why``: explain the state of a resource or node in a CIB file."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from hasim.cli.arguments import CommandParser

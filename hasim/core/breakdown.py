@@ -1,7 +1,5 @@
 """Breakdowns of the scheduler's allocation scores into terms and their causes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ All state is in the Cluster Information Base (CIB), as in Pacemaker. Each method
 passes it to the scheduler until nothing is left to do. The result is stored last, so an error changes nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from copy import copy
 from warnings import warn

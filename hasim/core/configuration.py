@@ -1,7 +1,5 @@
 """Edits that build a configuration. Each function validates its arguments and returns a changed copy of the CIB."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Exceptions of the Cluster and Session APIs, and validation of names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from difflib import get_close_matches
 

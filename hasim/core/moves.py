@@ -4,8 +4,6 @@ They stay in the configuration until they are cleared. Corresponds to `cli_resou
 `cli_resource_clear` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from typing import Final

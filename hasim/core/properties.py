@@ -4,8 +4,6 @@ The scheduler, the simulated daemons, and `hasim.core.settings` all read a prope
 command-line tool has its own reader only where the real program has one, and therefore can be wrong in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -8,8 +8,6 @@ Corosync computes quorum, and Pacemaker stores the result in the CIB as ``have-q
 follows ``no-quorum-policy``, which stops all resources by default.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Corresponds to `rsc_role_e` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum, StrEnum
 
 

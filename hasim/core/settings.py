@@ -3,8 +3,6 @@
 Each setting is a row of ``data/configure.toml``. To add one, see ``docs/how-to/extend.md``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The initial state and the result of an activity."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any

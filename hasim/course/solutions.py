@@ -1,7 +1,5 @@
 """The notation for the commands and faults in solutions and setups."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

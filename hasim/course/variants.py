@@ -1,7 +1,5 @@
 """The variants of an activity: by language, by cluster shell, and by seed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

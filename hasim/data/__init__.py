@@ -4,8 +4,6 @@ Each file is read on first use. File names are always package constants, never u
 reach other files on the host.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from functools import cache

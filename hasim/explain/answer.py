@@ -1,7 +1,5 @@
 """The answer to Why?: an explanation whose claims have been checked on copies of the cluster, and its advice."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

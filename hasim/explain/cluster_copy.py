@@ -1,7 +1,5 @@
 """Run commands, faults, and time on a copy of a simulated cluster. Explanations and advice both use this."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What the explanations of one moment of a simulation share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The diagnosis of a cluster: detectors yield findings, duplicates are removed, and the rest is sorted by `Rank`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import IntEnum, auto

@@ -1,7 +1,5 @@
 """Evidence for causes: configuration statements and operation results."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, tzinfo

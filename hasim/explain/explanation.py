@@ -1,7 +1,5 @@
 """The result of `Session.why`: a cause, its evidence, and remedies."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The check that the faults which an explanation names still exist, by running each resource again on a copy."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 

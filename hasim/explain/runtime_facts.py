@@ -1,7 +1,5 @@
 """Facts that explanations need but the CIB lacks: quorum votes, fencing problems and why nodes are missing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """The sentences of an explanation, as values that can be compared before they become text."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """Measure how much of a text is shown at first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Explain the status recorded in a CIB, without simulating machines."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from dataclasses import replace
 from datetime import UTC, tzinfo

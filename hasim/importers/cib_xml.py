@@ -1,7 +1,5 @@
 """Parse CIB XML, complete fragments and upgrade old fail counts."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from hasim.core.cib import Cib, CibError, Element, parse_xml

@@ -1,7 +1,5 @@
 """Parse and validate a configuration in any supported format."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Detection of misspelled agents, and remarks on settings that limit what a check can show."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """Import of a corosync.conf, with notes on every setting that the simulation does not apply."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """Convert ``crm configure`` statements to a CIB."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from itertools import count, pairwise

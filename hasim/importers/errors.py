@@ -1,7 +1,5 @@
 """The exception raised by the importers."""
 
-from __future__ import annotations
-
 from hasim.i18n import translate
 
 

@@ -5,8 +5,6 @@ agents set attributes and operations fail. To find the reason for a difference, 
 of the simulated scheduler: the reason is the event between two consecutive inputs that lead to different forecasts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Decode the input and detect its configuration format."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Notes on how the simulated cluster differs from the original cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final

@@ -1,7 +1,5 @@
 """Parse indented text, name-value pairs and parenthesized annotations, as printed by pcs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Load a configuration from text or a path for `Session.from_config`."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Sequence
 from ipaddress import IPv4Interface

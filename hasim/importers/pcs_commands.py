@@ -1,7 +1,5 @@
 """Convert a script or transcript of pcs commands to a CIB by running it against an empty CIB file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from posixpath import basename

@@ -3,8 +3,6 @@
 Before version 0.11, pcs prints the pairs of a set on one line; later versions print one per line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Final

@@ -4,8 +4,6 @@ Before version 0.11.7, pcs prints ``web with db (score:5) (id:x)``. Later versio
 ``resource 'web' with resource 'db' (id: x)`` with ``score=5`` on the next line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Derive the Corosync and SBD settings of a cluster from pcs commands or from the output of ``pcs config``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Predict one scheduler transition for a CIB, assuming as ``crm_simulate -S`` does that all actions succeed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Separate the output of ``crm_mon``, ``crm status``, and ``pcs status`` from a pasted configuration."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

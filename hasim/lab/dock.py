@@ -3,8 +3,6 @@
 Front ends without the extension show each Board in the output of a cell; see `hasim.lab.inline_board`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """Availability of matplotlib, networkx and pandas, which the JupyterLite site downloads when they are needed."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import sys

@@ -3,8 +3,6 @@
 An import cannot be paused, but most of a first import is spent compiling, which can be done one file at a time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import dis
 import logging

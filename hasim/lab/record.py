@@ -5,8 +5,6 @@ every new kernel. That record is the authority: `choose_record` decides what bec
 without the extension save the entries in invisible outputs instead.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -9,8 +9,6 @@
 ========================== =============================================================================
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence

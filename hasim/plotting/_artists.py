@@ -1,7 +1,5 @@
 """The drawing of marks with matplotlib and networkx."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from functools import lru_cache

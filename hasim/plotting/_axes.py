@@ -1,7 +1,5 @@
 """Figure creation, colors, fonts and text measurement shared by all plots."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter

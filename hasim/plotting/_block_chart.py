@@ -3,8 +3,6 @@
 Lengths are multiples of the font size, and y points down.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The choice of the blocks and lanes that fit into the timeline. Lengths are multiples of the font size."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from math import inf
 from typing import Final, NamedTuple

@@ -4,8 +4,6 @@ A label stays within its column if every verb can. Otherwise, the verbs take tur
 wider than its column, and a run of one verb may share a caption. A page is that crowded only if no verb needs details.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

@@ -3,8 +3,6 @@
 Lengths are multiples of the font size, and y points down.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from math import floor, inf, nextafter

@@ -1,7 +1,5 @@
 """What the Board shows when a column or an outage of the timeline is pointed at or clicked."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import ceil, inf
 

@@ -4,8 +4,6 @@ The resources form a column. Two nodes stand on both sides of it, if their names
 column on its left. The positions depend on which nodes and resources exist, so a failover moves nothing but edges.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise

@@ -4,8 +4,6 @@ The label of an arrow lies on it, and that of an edge to a node is a note under 
 has no room there goes into the last line of the plot.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, product

@@ -1,7 +1,5 @@
 """The names of the timeline's rows: in the left margin, or above the rows if it is too narrow. Lengths are in ems."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

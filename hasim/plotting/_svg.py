@@ -1,7 +1,5 @@
 """SVG output for a figure that is redrawn after every click."""
 
-from __future__ import annotations
-
 import io
 from functools import lru_cache
 from typing import Any

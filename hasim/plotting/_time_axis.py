@@ -1,7 +1,5 @@
 """The matplotlib x axis of a time plot: its limits, its ticks, and the redrawing of the plot when it changes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -3,8 +3,6 @@
 Lengths are multiples of the font size, and y points down. The names of the rows stand left of the Axes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from math import inf

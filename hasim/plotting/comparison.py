@@ -3,8 +3,6 @@
 Lengths are multiples of the font size, and y points down.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """The fail count timeline: a whole session by step or by time, or pages of steps on the Board."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

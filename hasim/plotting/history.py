@@ -1,7 +1,5 @@
 """Plot resource placement over time."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from functools import cached_property
 from itertools import cycle

@@ -3,8 +3,6 @@
 It sets its margins directly, because a layout engine would draw everything twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The placement plot, which draws the graph of `build_placement_graph`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Heat map of the allocation scores."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Final

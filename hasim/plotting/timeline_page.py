@@ -1,7 +1,5 @@
 """The data that makes the image of a timeline interactive. This module does not need matplotlib."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 

@@ -1,7 +1,5 @@
 """Try inputs on a copy of a cluster, leaving the original unchanged."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 

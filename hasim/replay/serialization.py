@@ -1,7 +1,5 @@
 """Conversion between a replay log and the text of a session file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Any

@@ -1,7 +1,5 @@
 """Undo and redo, of inputs and of the adoption of another session."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Turn the bytes of an input file into text."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import warnings

@@ -11,8 +11,6 @@ The steps of an input do not depend on the size of the cluster. :func:`limit_wor
 a whole task, such as writing a report. It abandons the task instead of interrupting a command, so it changes no result.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

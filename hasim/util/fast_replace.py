@@ -1,7 +1,5 @@
 """A faster :func:`dataclasses.replace` for hot paths."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable
 from functools import cache

@@ -7,8 +7,6 @@ The callback `count` receives the amount of work done and can abort matching by 
 patterns with back references are rejected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 

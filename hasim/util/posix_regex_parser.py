@@ -1,7 +1,5 @@
 """Parser for basic and extended POSIX regular expressions. Ambiguous syntax is read as GNU tools do."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

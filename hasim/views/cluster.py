@@ -1,7 +1,5 @@
 """The view model of a cluster's reported and actual state, independent of language and renderer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

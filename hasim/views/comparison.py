@@ -1,7 +1,5 @@
 """Tell a session and its alternative with the same facts, and say why they differ or do not."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence

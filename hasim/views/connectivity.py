@@ -1,7 +1,5 @@
 """Group nodes into network partitions and find the cut links that the partitions do not imply."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import combinations, product
 

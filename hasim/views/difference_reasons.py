@@ -1,7 +1,5 @@
 """Say why two sessions end differently or do not, from their episodes and other recorded facts."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import takewhile

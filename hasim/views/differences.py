@@ -1,7 +1,5 @@
 """Measure the same facts about every service in two sessions, and list those that differ."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from itertools import pairwise

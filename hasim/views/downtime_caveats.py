@@ -1,7 +1,5 @@
 """The warnings about an expected downtime that is easy to misread."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Conversion of graph attributes to the types that file formats such as GraphML can store."""
 
-from __future__ import annotations
-
 import json
 from typing import TYPE_CHECKING, Any
 

@@ -3,8 +3,6 @@
 Everything is read from the world without running the scheduler, because the first frame of a step needs it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import combinations

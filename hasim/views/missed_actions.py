@@ -1,7 +1,5 @@
 """Say which actions of a comparison hit nothing in one of its two runs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any, Final
 

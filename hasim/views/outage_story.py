@@ -1,7 +1,5 @@
 """Tell the example history of an outage, in the words of Why?."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from itertools import groupby
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """A progress line for long work that is started from Python."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The downtime of the website during steps, without the timeline of the whole session."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The blocks of the fail count timeline. A block is a strip for one service above a lane for each of its nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import groupby, pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """Memoization for each timeline. The lanes, blocks and pages of one plot ask for the same series many times."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from functools import wraps
 from typing import Any, Concatenate

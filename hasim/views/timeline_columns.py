@@ -1,7 +1,5 @@
 """The columns of the timeline: which steps share one, and their labels."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The words under the columns of the timeline, which leave out what its title and its lanes already say."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import pairwise
 from math import inf

@@ -4,8 +4,6 @@ Column n is centered on x = n, and column 0 has what happened before the first s
 the first half of its column, and the rest shows the state in which the step ended.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from itertools import accumulate, pairwise

@@ -1,7 +1,5 @@
 """The series of the time plots, and the words for their values."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence

@@ -14,8 +14,6 @@
 The exit status is 1 if the simulation differs from a recording, and 2 if a session cannot be played or compared.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

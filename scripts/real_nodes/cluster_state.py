@@ -1,7 +1,5 @@
 """Read the cluster state with the same commands on real and simulated nodes."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Replay recordings from real nodes in the simulation and report the differences."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

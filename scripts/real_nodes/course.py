@@ -4,8 +4,6 @@ A lesson has one session per section, which is a run of cells that use the same 
 cell under the key `cell`, and the header has the name of the section under the key `course`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

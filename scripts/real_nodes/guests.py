@@ -5,8 +5,6 @@ same isolated network and power switch. It reads the files of its host, and can 
 QEMU emulates the processor, so this does not require hardware virtualization.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os

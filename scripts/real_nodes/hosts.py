@@ -7,8 +7,6 @@ This requires root, cgroup v2, and the Debian 12 packages listed in `unpack.sh`.
 folder instead of installing them. Set `REAL_NODES_OVERLAY` to the path of the folder.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

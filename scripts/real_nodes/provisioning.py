@@ -1,7 +1,5 @@
 """Install the files and enable the services that make a real host match a simulated machine."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from pathlib import Path

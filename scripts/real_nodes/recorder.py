@@ -1,7 +1,5 @@
 """Run a session on real nodes, recording each input's output and every settled state."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

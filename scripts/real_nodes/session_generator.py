@@ -1,7 +1,5 @@
 """Generate seeded random sessions in which a learner injects, inspects and sometimes repairs faults."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

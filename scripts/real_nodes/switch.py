@@ -5,8 +5,6 @@ regardless of the outlet requested. The switch has the Telnet interface that the
 use the protocol of `fence_agent.py`.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import re

@@ -1,7 +1,5 @@
 """Check that real nodes can play a session, so that no input is skipped or played differently."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """A configuration shared by the outage analysis tests."""
 
-from __future__ import annotations
-
 SHARED_DISK_CONFIG = """\
 node 1: a
 node 2: b

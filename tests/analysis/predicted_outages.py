@@ -7,8 +7,6 @@
 The ``state`` key after each event holds the predicted placement.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for advisories on settings that cause avoidable interruptions."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.analysis.avoidable_interruptions import AvoidableInterruption

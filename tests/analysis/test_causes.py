@@ -1,7 +1,5 @@
 """Tests that the report names the incorrect setting as well as its symptom."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.analysis import Disturbance

@@ -1,7 +1,5 @@
 """Tests for ``hasim check``."""
 
-from __future__ import annotations
-
 import json
 from concurrent.futures import Executor, Future
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that configuration errors are reported even if no simulated outage reveals them."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

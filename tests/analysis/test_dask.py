@@ -1,7 +1,5 @@
 """Test the outage search on a local Dask cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.analysis import OutageSearch

@@ -1,7 +1,5 @@
 """Tests for the verdict and downtime of injected events."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

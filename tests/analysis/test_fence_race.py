@@ -1,7 +1,5 @@
 """Tests for the detection of fence races, and for checks that depend on fencing and Corosync settings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

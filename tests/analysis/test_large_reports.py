@@ -1,7 +1,5 @@
 """Tests for the grouping of findings and table rows in large clusters."""
 
-from __future__ import annotations
-
 import json
 from itertools import combinations
 from xml.etree import ElementTree

@@ -1,7 +1,5 @@
 """Compare predicted outages with recordings from real nodes."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

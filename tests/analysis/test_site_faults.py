@@ -1,7 +1,5 @@
 """Tests for the loss of a whole site."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the cache of reachable simulation states."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

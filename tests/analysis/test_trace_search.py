@@ -1,7 +1,5 @@
 """Tests that the trace search agrees with a brute-force search and finds well-known outages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import Executor, ProcessPoolExecutor
 from itertools import combinations

@@ -1,7 +1,5 @@
 """Tests that an incomplete analysis never passes and that findings report the root cause."""
 
-from __future__ import annotations
-
 import json
 import pickle
 from collections.abc import Iterator

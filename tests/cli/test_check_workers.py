@@ -1,7 +1,5 @@
 """Tests for the worker processes of ``hasim check``."""
 
-from __future__ import annotations
-
 import select
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Tests for the subcommands with different time zones and encodings, and with an unwritable standard output."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

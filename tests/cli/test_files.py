@@ -1,7 +1,5 @@
 """Tests for file input and output in the subcommands."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

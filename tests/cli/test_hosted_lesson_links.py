@@ -1,7 +1,5 @@
 """Tests for the Binder, JupyterHub and JupyterLite links to a lesson."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the exit statuses and error messages of the `hasim` command."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import sys

@@ -1,7 +1,5 @@
 """Tests for action keys, ordering edges, digests, and inclusion in the transition graph."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib

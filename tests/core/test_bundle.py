@@ -1,7 +1,5 @@
 """Tests for bundle expansion and placement."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.resource import Bundle

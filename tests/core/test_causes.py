@@ -1,7 +1,5 @@
 """Tests for the correctness and overhead of recording score causes."""
 
-from __future__ import annotations
-
 import cProfile
 
 import pytest

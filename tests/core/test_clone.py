@@ -1,7 +1,5 @@
 """Tests for the numbering, limits, stickiness, and promotion of clone instances."""
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.resource import Clone
 from hasim.core.roles import Role

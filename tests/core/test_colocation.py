@@ -1,7 +1,5 @@
 """Tests for colocation constraints and the propagation of dependents' scores."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import parse_xml

@@ -1,7 +1,5 @@
 """Tests on small CIBs, each covering one rule, with recorded output of the real ``crm_simulate -S`` (2.1.5)."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for computing fail counts from node attributes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import INFINITY, Element

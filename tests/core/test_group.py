@@ -1,7 +1,5 @@
 """Tests for group placement and the propagation of members' scores."""
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.scores import CauseDetail
 from tests.support.scheduler_inputs import (

@@ -1,7 +1,5 @@
 """Tests for deriving resource state from the operation history."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import parse_xml

@@ -1,7 +1,5 @@
 """Tests for rejecting unrealistic scheduler input."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import CibError

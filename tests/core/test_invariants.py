@@ -1,7 +1,5 @@
 """Property-based tests for scheduler invariants."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests for the targets, rules, and scores of location constraints."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib.score import INFINITY

@@ -1,7 +1,5 @@
 """Tests for deriving the online, pending, and unclean states from node_state entries."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib

@@ -1,7 +1,5 @@
 """Tests for primitive placement: locations, stickiness, ties, thresholds, and options."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib.score import INFINITY

@@ -1,7 +1,5 @@
 """Tests for scheduling remote nodes, guest nodes, and their resources."""
 
-from __future__ import annotations
-
 from hasim.core.node import NodeKind
 from hasim.core.scheduler.decision import schedule
 from tests.support.scheduler_inputs import NOW, cib, history, operation, primitive

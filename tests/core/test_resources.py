@@ -1,7 +1,5 @@
 """Tests for the sources and precedence of resource options."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib.score import INFINITY

@@ -1,7 +1,5 @@
 """Tests for simulating a transition on a CIB without running agents."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler import schedule, unpack_cluster
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition

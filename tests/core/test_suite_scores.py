@@ -1,7 +1,5 @@
 """Tests that scores match every supported case of Pacemaker's regression suite."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

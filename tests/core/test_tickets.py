@@ -1,7 +1,5 @@
 """Tests for ticket constraints and loss policies."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib, Element

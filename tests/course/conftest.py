@@ -3,8 +3,6 @@
 This is safe because the simulation is deterministic, which the state machine tests verify without memoization.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ By default, the same few hundred clusters are generated on every run. Set `HASIM
 with a new seed.
 """
 
-from __future__ import annotations
-
 import re
 import tarfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Builders for small CIBs with a status section."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import Cib

@@ -1,7 +1,5 @@
 """Tests that the declared kinds have messages, and that the code compares keys only with ones that exist."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

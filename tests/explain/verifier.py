@@ -1,7 +1,5 @@
 """Verify explanations by checking that removing their causes solves the problem."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that the session report is complete, self-contained, and well-formed in every language."""
 
-from __future__ import annotations
-
 import re
 from html.parser import HTMLParser
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the shell script that rebuilds the final project on real machines."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Tests for ``hasim why`` on a CIB file."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for imported configurations and their notes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the import of Corosync and SBD settings."""
 
-from __future__ import annotations
-
 import pickle
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that an import resumes from the recorded status and reports every difference from the scheduler's forecast."""
 
-from __future__ import annotations
-
 import warnings
 from pathlib import Path
 

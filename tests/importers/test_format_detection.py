@@ -1,7 +1,5 @@
 """Tests for detecting supported formats and naming unsupported ones."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import lzma

@@ -1,7 +1,5 @@
 """Tests for the import warnings that commands print."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from xml.etree import ElementTree

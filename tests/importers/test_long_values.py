@@ -1,7 +1,5 @@
 """Tests that long values are processed in linear time. A quadratic pattern would make them run for many minutes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib.secrets import MASK, mask_text

@@ -1,7 +1,5 @@
 """Tests for transcripts and fragments, as people paste them into questions."""
 
-from __future__ import annotations
-
 from textwrap import indent
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for importing scripts of pcs commands."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """Tests that ``pcs config`` output is imported as the CIB that it was printed from."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

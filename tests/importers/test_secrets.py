@@ -1,7 +1,5 @@
 """Tests that imported passwords appear in no output."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Import and run every CIB in Pacemaker's scheduler regression suite, and explain it with ``hasim why``."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Helpers that read what a Board displays, without a browser."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Fixtures for Board tests and browser tests. Each worker shares one JupyterLab server and one Voila server."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

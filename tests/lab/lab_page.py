@@ -1,7 +1,5 @@
 """The page object and the JavaScript snippets that the browser tests share."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Tests that the dock shows the most recently used Board."""
 
-from __future__ import annotations
-
 import asyncio
 from weakref import WeakSet
 

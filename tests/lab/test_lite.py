@@ -1,7 +1,5 @@
 """Tests for the JupyterLite site without network access. test_lite_smoke.py covers the real plotting libraries."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

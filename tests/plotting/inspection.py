@@ -1,7 +1,5 @@
 """Read the text of a rendered figure and find layout defects in it."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tests that the plots are legible after every step of every lesson."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import cycle
 

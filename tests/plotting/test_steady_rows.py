@@ -1,7 +1,5 @@
 """The Board's timeline keeps its rows, and agrees with the diagram and with `Session.downtime`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from random import Random

@@ -1,7 +1,5 @@
 """Property-based tests for the layered layout of arbitrary graphs."""
 
-from __future__ import annotations
-
 from itertools import combinations, pairwise
 
 import networkx as nx

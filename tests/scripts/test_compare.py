@@ -1,7 +1,5 @@
 """Tests for the script that compares sessions with real nodes."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests for replaying lessons and tasks on real nodes, and for the recordings of those replays."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

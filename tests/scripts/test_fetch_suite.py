@@ -1,7 +1,5 @@
 """Tests for downloading and extracting Pacemaker's regression suite."""
 
-from __future__ import annotations
-
 import io
 import json
 import tarfile

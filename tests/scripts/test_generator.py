@@ -1,7 +1,5 @@
 """Tests for the generator of random sessions for real nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.replay.log.inputs import parse_input

@@ -1,7 +1,5 @@
 """Tests for the fence agent and power switch server that the real nodes use."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests that a Python call leaves only the configuration that it was asked for."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

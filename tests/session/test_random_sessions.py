@@ -5,8 +5,6 @@ mistyped commands, and damage to the machines, and every query and plot is calle
 number of inputs of the long test, and `pytest --hypothesis-seed=N` sets the seed.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import traceback

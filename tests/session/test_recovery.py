@@ -1,7 +1,5 @@
 """Tests that mistakes fail as they do on real nodes and leave the session usable."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for undo, redo, forking, saving and loading."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

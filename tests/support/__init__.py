@@ -1,7 +1,5 @@
 """Shared test helpers. This module locates external recordings and real programs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

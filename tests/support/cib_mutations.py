@@ -1,7 +1,5 @@
 """Hypothesis strategies that corrupt a CIB. `mutate(cib)` applies one to four mutations."""
 
-from __future__ import annotations
-
 from hypothesis import strategies as st
 
 from hasim.core.cib import Cib, Element

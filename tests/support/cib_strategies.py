@@ -5,8 +5,6 @@ with tied or infinite scores. In the status section, every resource was probed a
 The result is valid against Pacemaker's schema, so the real programs accept it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Build small CIBs as XML text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

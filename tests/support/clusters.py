@@ -1,7 +1,5 @@
 """Initial worlds and interventions for simulation tests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Dialect

@@ -1,7 +1,5 @@
 """Run hasim against Pacemaker's scheduler regression suite, with six checks per case."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Vary the constraints and groups in the sample solution of a task, one line at a time."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Generate corosync.conf files for tests of imported clusters."""
 
-from __future__ import annotations
-
 DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffsplit\ntie_breaker: highest\n}\n}"
 
 

@@ -1,7 +1,5 @@
 """Differential testing of crm: run the real and the simulated program on the same file and compare."""
 
-from __future__ import annotations
-
 import difflib
 import json
 import os

@@ -6,8 +6,6 @@ must match the hand-written `CLAIMS`, and a step must show no warning if the lea
 To print each detour and the totals, run `python -m tests.support.detours SEED [PREFIX ...]`.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import sys

@@ -16,8 +16,6 @@
     # TEXT               a comment
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Hypothesis strategies for session inputs."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -5,8 +5,6 @@ The other parts are still compared. Purely textual differences (labels, bullets,
 inactive promotable instances) are normalized in `tests.support.scheduler_oracle`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Run the cells of a lesson in the test process, in any order, as JupyterLab would send them."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

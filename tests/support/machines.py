@@ -1,7 +1,5 @@
 """Helpers that create two bare servers without cluster software, for machine and shell tests."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

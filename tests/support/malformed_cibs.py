@@ -1,7 +1,5 @@
 """Small malicious, malformed and cyclic CIBs, each with one defect."""
 
-from __future__ import annotations
-
 from tests.support.cib_strategies import FEATURE_SET, NOW
 
 _HEAD = (

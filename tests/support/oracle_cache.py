@@ -8,8 +8,6 @@ The cache is a file in pytest's cache directory, and `pytest --cache-clear` empt
 test are evicted, because a result may depend on the date.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

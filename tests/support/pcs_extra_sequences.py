@@ -1,7 +1,5 @@
 """Sequences of less common pcs commands. Each block starts from the fuzzer's initial configuration."""
 
-from __future__ import annotations
-
 __all__ = ["SECTIONS"]
 
 SECTIONS = {

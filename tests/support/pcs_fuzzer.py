@@ -1,7 +1,5 @@
 """Generate random pcs commands, mostly valid but sometimes naming missing objects."""
 
-from __future__ import annotations
-
 import random
 
 from hasim.core.cib import Cib

@@ -1,7 +1,5 @@
 """Differential testing of pcs: run the real and the simulated program on the same file."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Valid and invalid uses of every pcs command. Each block starts from an empty two-node cluster."""
 
-from __future__ import annotations
-
 __all__ = ["BASE", "SEQUENCES"]
 
 BASE = (

@@ -1,7 +1,5 @@
 """Compare the artists of the plots with ``crm_failcount`` and ``Session.running()``."""
 
-from __future__ import annotations
-
 import gc
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """A stand-in for the page, ``record_state.ts`` and ``file_guard.ts``, with a real `RecordKeeper`."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

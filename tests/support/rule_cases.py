@@ -1,7 +1,5 @@
 """Load the cases in ``tests/core/rules`` and build their CIBs. The README in that folder describes the format."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from dataclasses import dataclass, field

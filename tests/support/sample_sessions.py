@@ -1,7 +1,5 @@
 """Cached sample sessions and configurations for plotting tests."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from benchmarks.generated_clusters import generate_cluster

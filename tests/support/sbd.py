@@ -1,7 +1,5 @@
 """Helpers that create a cluster with SBD."""
 
-from __future__ import annotations
-
 from hasim import Session
 from tests.support.commands import run_command
 

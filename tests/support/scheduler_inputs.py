@@ -1,7 +1,5 @@
 """Builders for small scheduler inputs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from hasim.core.cib import Cib

@@ -4,8 +4,6 @@ The real program uses the format of 2.1.5 and hasim that of 3.0, so score labels
 and date lines are removed. The result consists of the status before and after, summary, actions, and scores.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os

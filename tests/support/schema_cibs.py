@@ -4,8 +4,6 @@
 Ids are unique, references are valid, and free text comes from a pool that includes values that need quoting.
 """
 
-from __future__ import annotations
-
 import random
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Small hand-written clusters whose score breakdowns cover every kind of removable term."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from tests.support.scheduler_inputs import NOW, cib, collective, history, nvset, operation, primitive
 

@@ -1,7 +1,5 @@
 """Compare transcripts of simulated commands with the files in ``tests/data/snapshots``."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from difflib import unified_diff
 

@@ -1,7 +1,5 @@
 """Helpers that create a file system on a shared disk."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.programs.storage.filesystems import format_device
 from hasim.simulator.stack import Simulation
 

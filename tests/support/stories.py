@@ -1,7 +1,5 @@
 """Random stories on small clusters, for relations that must hold whatever the wording of an answer."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Sequence
 from contextlib import suppress

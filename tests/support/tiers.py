@@ -6,8 +6,6 @@ with ``--exhaustive``. ``exhaustive(sample=N)`` exempts N evenly spaced cases of
 A module is not imported if its source shows that it has no test in the selected tiers.
 """
 
-from __future__ import annotations
-
 import gc
 import re
 from collections import defaultdict

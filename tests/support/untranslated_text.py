@@ -1,7 +1,5 @@
 """Detect untranslated English in Japanese text."""
 
-from __future__ import annotations
-
 import re
 
 _WORDS = re.compile(r"[A-Za-z][a-z']+(?:[ ,]+[A-Za-z][a-z']+){2,}")

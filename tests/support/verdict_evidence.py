@@ -5,8 +5,6 @@ clauses that it
 takes from `hasim.explain`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any

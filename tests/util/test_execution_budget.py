@@ -1,7 +1,5 @@
 """Tests that runaway commands are interrupted as if by Ctrl-C, and that the session remains usable."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.errors import SessionError

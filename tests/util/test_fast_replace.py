@@ -1,7 +1,5 @@
 """Tests for the fast equivalent of `dataclasses.replace`."""
 
-from __future__ import annotations
-
 import dataclasses
 
 import pytest

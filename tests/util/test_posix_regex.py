@@ -1,7 +1,5 @@
 """Compare the POSIX regular expression engine with Python's `re` and with the real grep."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 

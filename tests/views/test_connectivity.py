@@ -1,7 +1,5 @@
 """Tests that partitions and broken links agree with the network."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

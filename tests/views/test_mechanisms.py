@@ -1,7 +1,5 @@
 """Tests that the diagram shows a cluster's mechanisms and that its countdowns match the simulation."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests for the selection, action states, and simplification of transition graphs."""
 
-from __future__ import annotations
-
 import networkx as nx
 import pytest
 

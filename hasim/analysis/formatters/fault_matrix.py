@@ -1,7 +1,5 @@
 """Format the failover table with one row per fault and one column per service."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """Format an outage report as JSON or JUnit XML, and parse a baseline."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Format an outage report as terminal text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final

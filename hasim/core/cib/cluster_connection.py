@@ -1,7 +1,5 @@
 """The interface between command-line tools and the cluster daemons, with live and file-based implementations."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Protocol
 

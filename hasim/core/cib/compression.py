@@ -1,7 +1,5 @@
 """Compress and decompress bzip2 and gzip files, such as scheduler inputs (``pe-input-9.bz2``) and reports."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from typing import Final
 

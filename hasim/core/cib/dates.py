@@ -1,7 +1,5 @@
 """ISO 8601 dates, durations and date specifications in rules."""
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from datetime import UTC, datetime, timedelta, timezone, tzinfo

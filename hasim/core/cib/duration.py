@@ -1,7 +1,5 @@
 """Convert intervals and timeouts such as ``10s``, ``1min`` or ``PT5M`` to milliseconds."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

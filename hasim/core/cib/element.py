@@ -3,8 +3,6 @@
 The XML tree itself is the model of a configuration, so reading and writing it loses nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Exceptions for invalid configurations and unsupported features."""
 
-from __future__ import annotations
-
 
 class CibError(Exception):
     """Raised for an invalid CIB, with a one-line message that says what to correct."""

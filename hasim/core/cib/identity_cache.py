@@ -1,7 +1,5 @@
 """Memoization by object identity. Successive CIBs share their unchanged elements, so the same objects recur."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import Any

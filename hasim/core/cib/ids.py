@@ -1,7 +1,5 @@
 """Validate element ids, which every schema version declares as XML IDs, and resolve ``id-ref`` attributes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

@@ -3,8 +3,6 @@
 Sets with a higher score take precedence. In a tie, the later set wins. A set is ignored if its rule does not match.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from hasim.core.cib.element import Element

@@ -1,7 +1,5 @@
 """Evaluate rules on node attributes, dates, resources and operations. See "Rules" in Pacemaker Explained."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

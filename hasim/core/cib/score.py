@@ -1,7 +1,5 @@
 """Score arithmetic, parsing and formatting. See "Infinity Math" in Pacemaker Explained."""
 
-from __future__ import annotations
-
 from hasim.core.cib.value_parsing import parse_integer
 
 INFINITY = 1_000_000

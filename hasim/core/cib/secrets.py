@@ -7,8 +7,6 @@ and keep only the values that the simulation reads; see `hasim.replay.files.mask
 All patterns run in linear time, because the input is untrusted.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Typed records for the node states and operation histories in the status section."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

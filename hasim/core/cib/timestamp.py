@@ -1,7 +1,5 @@
 """Determine when a CIB was saved."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from hasim.core.cib.document import Cib

@@ -1,7 +1,5 @@
 """Searches of a whole configuration that skip the parts which an earlier search has seen."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from hasim.core.cib.element import Element

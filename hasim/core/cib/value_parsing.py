@@ -1,7 +1,5 @@
 """Parse booleans and integers, and sort node names, as Pacemaker does."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -3,8 +3,6 @@
 Input may be untrusted, so the parser rejects document type declarations and limits size and depth.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from xml.parsers import expat
 

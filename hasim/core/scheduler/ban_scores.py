@@ -3,8 +3,6 @@
 Corresponds to `resource_location` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Resource

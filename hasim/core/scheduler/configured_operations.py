@@ -3,8 +3,6 @@
 Corresponds to `pcmk__parse_on_fail` and `pcmk__role_after_failure` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.element import Element
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.value_parsing import parse_boolean

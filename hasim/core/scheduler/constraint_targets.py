@@ -4,8 +4,6 @@ Corresponds to `pcmk__find_constraint_resource`, `pcmk__valid_resource_or_tag`, 
 `pcmk__tag_to_set` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib.element import Element

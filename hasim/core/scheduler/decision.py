@@ -3,8 +3,6 @@
 Corresponds to `pcmk__schedule_actions` in Pacemaker.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

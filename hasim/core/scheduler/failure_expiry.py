@@ -3,8 +3,6 @@
 Corresponds to `pe_get_failcount` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.failcount import FailCount, get_fail_count
 from hasim.core.node import Node

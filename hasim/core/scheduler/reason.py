@@ -3,8 +3,6 @@
 Corresponds to `pe_action_set_reason` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 

@@ -6,8 +6,6 @@ virtual machine. That resource's ``remote-node`` meta-attribute names the node, 
 Corresponds to `link_rsc2remotenode` and `pe_create_remote_xml` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib.edits.nvpairs import build_set

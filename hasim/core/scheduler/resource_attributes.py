@@ -3,8 +3,6 @@
 Corresponds to `get_meta_attributes` and `pe_rsc_params` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib.nvset import unpack_nvpairs

@@ -3,8 +3,6 @@
 Corresponds to `rsc_action_item` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.roles import Role

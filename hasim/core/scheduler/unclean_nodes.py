@@ -3,8 +3,6 @@
 Corresponds to `pe_fence_node` and `pe_can_fence` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.scheduler.diagnostics import FencingDiagnostic

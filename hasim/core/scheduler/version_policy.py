@@ -1,7 +1,5 @@
 """Differences in how Pacemaker releases interpret a CIB."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

@@ -3,8 +3,6 @@
 Corresponds to `pcmk_scheduler_t` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """A set of nodes that can reach each other, and therefore share one copy of the CIB and one scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final

@@ -4,8 +4,6 @@ This is what ``crm_simulate -S`` does. No time passes. The results are written t
 and controller would write them, so the resulting CIB shows the outcome.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Sequence
 from dataclasses import dataclass, field

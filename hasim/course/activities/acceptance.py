@@ -1,7 +1,5 @@
 """The acceptance test of a project: the faults that its goals inject, and the downtime that each one causes."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import defaultdict

@@ -6,8 +6,6 @@ versions of it are tried on a copy. It counts as a mistake only if a corrected v
 harm.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

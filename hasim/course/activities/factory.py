@@ -3,8 +3,6 @@
 The result depends on nothing else, so that an archived table still grades the attempts that were made with it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import Final, Literal

@@ -4,8 +4,6 @@ A written hint states a rule or names a tool, and is shown only while its goal i
 comes from the observation that the goal's conditions generate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

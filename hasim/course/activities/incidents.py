@@ -1,7 +1,5 @@
 """Incidents: clusters that are broken for a reason that the learner must find."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime, timedelta
 from functools import cached_property, partial

@@ -7,8 +7,6 @@ share, such as the base of the incidents, is stored once.
 Each build of an instructor's lesson archives what it replaces. A built-in revision is archived only at a release.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from hashlib import blake2b

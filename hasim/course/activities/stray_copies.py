@@ -1,7 +1,5 @@
 """Name a copy of a resource that the learner has started outside the cluster."""
 
-from __future__ import annotations
-
 from hasim.course.goals.queries import find_element
 from hasim.i18n import format_list, translate
 from hasim.replay.sandbox import simulate

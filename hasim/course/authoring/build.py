@@ -1,7 +1,5 @@
 """Compute the files that are generated from lesson sources, and verify the parts that have changed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress

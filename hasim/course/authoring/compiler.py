@@ -1,7 +1,5 @@
 """Validate a lesson source, and convert it to the content of its compiled file and to the cells of its editions."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

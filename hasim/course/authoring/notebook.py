@@ -1,7 +1,5 @@
 """Write the notebook of one edition of a lesson."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress

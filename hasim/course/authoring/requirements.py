@@ -1,7 +1,5 @@
 """Find the requirements in the text of a task that its goals do not check, and the hints that can mislead."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -3,8 +3,6 @@
 The schemas of conditions are derived from the signatures of their functions. Only ``hasim build`` needs this module.
 """
 
-from __future__ import annotations
-
 from annotationlib import Format
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from difflib import get_close_matches

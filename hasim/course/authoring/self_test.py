@@ -1,7 +1,5 @@
 """Test an activity on the simulator: its names exist, doing nothing fails, and its solutions pass."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ Each directive is a cell, and so is the text between two directives or ``+++`` b
 names the next cell. A break with tags, such as ``+++ ja`` or ``+++ pcs``, starts another version of the previous cell.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator, Sequence

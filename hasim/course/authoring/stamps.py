@@ -1,7 +1,5 @@
 """Detect stale translations. A stamp is a hash of the original text at the time when its translation was reviewed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from hashlib import blake2b

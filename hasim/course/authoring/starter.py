@@ -1,7 +1,5 @@
 """The source from which an instructor starts: the template, or a copy of a built-in lesson."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

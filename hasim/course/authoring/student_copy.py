@@ -1,7 +1,5 @@
 """Remove the solutions from a compiled lesson."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from hasim.course.activities.factory import classify_table

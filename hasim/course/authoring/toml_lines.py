@@ -1,7 +1,5 @@
 """The positions of the keys in a TOML document and the causes of its errors, which `tomllib` does not report."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 import unicodedata

@@ -1,7 +1,5 @@
 """Compare two configurations, apart from what the tools and the cluster write by themselves."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """The commands that a step ran, as the simulator recorded them rather than as they were typed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final, NamedTuple

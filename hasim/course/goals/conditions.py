@@ -4,8 +4,6 @@ A condition is a table such as ``{"runs": {"resource": "web", "on": "node1"}}``.
 of `ConditionChecker` with that name, and its value holds the arguments. See ``docs/reference/activities.md``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Read the resources and constraints of a CIB without running the scheduler."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, product
 

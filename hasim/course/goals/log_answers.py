@@ -1,7 +1,5 @@
 """Questions whose answer is in the logs. A session records the answer as ``echo TIME NAME... # answer``."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

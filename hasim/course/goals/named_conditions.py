@@ -3,8 +3,6 @@
 Archived tasks refer to these names and arguments, so add a new check instead of changing or removing one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from itertools import product
 from math import inf

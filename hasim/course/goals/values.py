@@ -1,7 +1,5 @@
 """Compare the values in a cluster's configuration with those that a condition expects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, Final

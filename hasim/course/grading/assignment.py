@@ -1,7 +1,5 @@
 """What a class was assigned: some of the lessons, an instructor's own, or the exam."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Grade a saved session by replaying it. Results stored in the file are not trusted."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Decide which autosave files in a submission count, by the rule with which a notebook resumes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePath

@@ -1,7 +1,5 @@
 """The class progress table, built from the learners' autosaved sessions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The files and folders that are passed to ``hasim grade``, whether they are on disk or in a zip archive."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections import defaultdict

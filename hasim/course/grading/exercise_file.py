@@ -1,7 +1,5 @@
 """Find the compiled form of an instructor's lesson, and the definitions of the activities to grade."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cache
 from os import PathLike

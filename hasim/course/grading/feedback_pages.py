@@ -1,7 +1,5 @@
 """The page of feedback that each learner gets back."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Tell the names that hasim and learning management systems give to files from those that people choose."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from unicodedata import normalize

@@ -1,7 +1,5 @@
 """The CSV gradebook, with one row per learner and one column per exercise."""
 
-from __future__ import annotations
-
 import csv
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Assign files to learners without a roster, by the layout of the class folder or archive."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress

@@ -1,7 +1,5 @@
 """Find the learners on the roster to whom a file belongs, whatever system has named it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

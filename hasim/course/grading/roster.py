@@ -1,7 +1,5 @@
 """Read a class roster as people save it: a list, a table, or the export of a learning management system."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Find the columns of a roster that identify a learner, by their headings or else by their contents."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

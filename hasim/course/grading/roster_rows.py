@@ -1,7 +1,5 @@
 """Find the heading and the footer of a roster. A row is one of them, or a title, only if it cannot be a learner."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from statistics import mode

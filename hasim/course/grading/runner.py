@@ -1,7 +1,5 @@
 """Grade a class's submissions, and say what became of each learner's files."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence

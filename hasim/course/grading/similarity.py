@@ -1,7 +1,5 @@
 """Find copies of an attempt, and attempts that are more alike than independent work usually is."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Assign the files, folders and archives that are passed to ``hasim grade`` to learners."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import ExitStack

@@ -4,8 +4,6 @@ Everything here is untrusted. Notebooks are only parsed as JSON, links are not f
 memory, so nothing is extracted.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

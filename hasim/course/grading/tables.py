@@ -1,7 +1,5 @@
 """Read the cells of a table as people save it: a workbook, or text with any delimiter."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import Counter

@@ -3,8 +3,6 @@
 Both systems import every column that they know, so the file repeats only what identifies a learner.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Sequence

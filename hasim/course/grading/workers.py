@@ -5,8 +5,6 @@ session, which it never replays itself. The fork server of `multiprocessing` is 
 import modules from the current folder, which may be a learner's, and run the caller's script again.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import multiprocessing

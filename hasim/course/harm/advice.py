@@ -1,7 +1,5 @@
 """Warnings. Those of a step name a harm, the command after which it appeared, and a way to take it back."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The clusters that an attempt is compared with, and the qualities that it must share with them."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace

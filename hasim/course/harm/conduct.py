@@ -1,7 +1,5 @@
 """Find what an answer has done behind the cluster's back, which only the record of its inputs shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Find damage to the firewall and the files of a machine, by comparing it with its state in other worlds."""
 
-from __future__ import annotations
-
 import re
 import stat
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Cut and restore a link on a copy of a cluster, to see whether a fenced node comes back and fences another."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from hasim.course.exercise import Inputs

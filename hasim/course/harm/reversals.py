@@ -1,7 +1,5 @@
 """Commands that each reverse one difference between two states of a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from shlex import quote
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The rules that decide what counts as harm. A change that no rule objects to is accepted."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from posixpath import basename

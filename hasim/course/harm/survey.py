@@ -1,7 +1,5 @@
 """Record what a cluster does well and which hazards it has, in terms that do not depend on how it is configured."""
 
-from __future__ import annotations
-
 import re
 import stat
 from collections.abc import Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ Each record carries a version vector, which counts the changes that each kernel 
 a random ID, so the copies of one handout differ from their first change on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal

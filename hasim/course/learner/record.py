@@ -1,7 +1,5 @@
 """The record of a learner's work, which is saved inside the notebook and graded when the notebook is submitted."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, field

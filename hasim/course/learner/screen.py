@@ -2,8 +2,6 @@
 two copies, and is never graded.
 """
 
-from __future__ import annotations
-
 from typing import Any, TypedDict
 
 

@@ -3,8 +3,6 @@
 Attempts are logged as JSON Lines next to the learner's saved sessions.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Open, solve, and check tasks without a notebook."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.course.activities.factory import build_task

@@ -3,8 +3,6 @@
 A notebook is untrusted, so whatever hasim does with a cell by itself starts from these values, and never from its code.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping
 from dataclasses import dataclass, field

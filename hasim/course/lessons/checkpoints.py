@@ -3,8 +3,6 @@
 A checkpoint file is JSON Lines with one `RecordedCell` per code cell, starting with the set-up cell.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace

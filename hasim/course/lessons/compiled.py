@@ -1,7 +1,5 @@
 """Lessons as ``hasim build`` compiles them: their settings, initial clusters, activities, and demos."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

@@ -3,8 +3,6 @@
 Before a cell runs, `ClusterProgress.decide_entry` returns `Keep`, `Credit` or `Reset`, and the caller carries it out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

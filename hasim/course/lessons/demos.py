@@ -1,7 +1,5 @@
 """Convert the ``{demo}`` table of a lesson to a cluster and a lecture script, and verify it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The differences between a learner's cluster and the recorded one, which the text of a lesson describes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

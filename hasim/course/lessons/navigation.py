@@ -1,7 +1,5 @@
 """Course navigation in Markdown: the links between lessons, and the table of the course index."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Find out whether a step can be solved on the learner's cluster, and which earlier warnings are in the way."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import combinations

@@ -1,7 +1,5 @@
 """The count of finished cards, which a lesson, the course index, and the instructor's reports all show."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The final project, as the learner built it or as its sample solution builds it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Final

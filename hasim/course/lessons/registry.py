@@ -1,7 +1,5 @@
 """Look up activities by id: those of the built-in lessons, the built-in incidents, and an instructor's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from functools import cache

@@ -1,7 +1,5 @@
 """Find the learner's copies of the lessons by what they say about themselves, whatever their files are called."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

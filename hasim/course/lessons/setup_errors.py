@@ -1,7 +1,5 @@
 """Find the part of a setup that causes an error, and the reasons why a cluster is not as its author expects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace

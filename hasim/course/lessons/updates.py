@@ -4,8 +4,6 @@ The merge base is a list of hashes in the notebook's metadata. It is written whe
 and not by the build, because ``git pull`` would then replace it. The record of the learner's work is never changed.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The quantities that questions ask about, computed from a session and an earlier state of it."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Final
 

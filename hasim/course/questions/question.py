@@ -1,7 +1,5 @@
 """Questions about a cluster's state, shared by quizzes, the pre/post-test and ``%%predict``."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations

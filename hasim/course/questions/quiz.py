@@ -1,7 +1,5 @@
 """Multiple-choice questions that ask what the cluster will do after given inputs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

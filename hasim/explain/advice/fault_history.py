@@ -1,7 +1,5 @@
 """The past faults behind an explained state, which preventions are proposed for and tried against."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

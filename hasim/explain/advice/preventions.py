@@ -1,7 +1,5 @@
 """The table of the preventions that Why? offers. Each row proposes changes, and names the trial that they must pass."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial

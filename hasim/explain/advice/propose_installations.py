@@ -1,7 +1,5 @@
 """Propose the changes that add what the simulated machines lack: a package or a fence device."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

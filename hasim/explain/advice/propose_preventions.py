@@ -3,8 +3,6 @@
 These are candidates. The table in `hasim.explain.advice.preventions` gives each the trial that it must pass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final, NamedTuple

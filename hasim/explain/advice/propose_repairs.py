@@ -3,8 +3,6 @@
 These are candidates. `hasim.explain.advice.try_repairs` runs each on a copy before it is offered.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Hashable, Iterable, Sequence
 from dataclasses import replace

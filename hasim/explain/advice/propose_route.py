@@ -1,7 +1,5 @@
 """Propose the way to a given node: remove what is in the way there, move, wait, and clear."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final

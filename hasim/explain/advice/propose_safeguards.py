@@ -3,8 +3,6 @@
 These are candidates. A caller applies one to a copy of the world and repeats the fault before it offers the change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Final, NamedTuple

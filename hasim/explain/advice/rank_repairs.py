@@ -1,7 +1,5 @@
 """Rank repairs by what each has done in its trial."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import partial
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 If nothing solves the whole problem, a step that removes the first obstacle is offered as a partial remedy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial

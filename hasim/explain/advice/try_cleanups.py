@@ -1,7 +1,5 @@
 """Try the cleanup of a recorded failure, which shows whether its fault still exists and what would repair it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

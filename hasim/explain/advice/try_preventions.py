@@ -4,8 +4,6 @@ For a fence race or a present split brain, the copy is the present cluster, made
 before the user's fault. The exception is a unit that starts at boot: its trial only shows that it is disabled.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Cib

@@ -5,8 +5,6 @@ settled, no healthy node has been fenced, and the result passes `hasim.explain.r
 step is tried only up to that step, and the scheduler judges the rest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Repeat a user's own fault on a copy of the cluster, and measure the harm that it does."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

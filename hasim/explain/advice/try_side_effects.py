@@ -1,7 +1,5 @@
 """What the trial of a repair has done besides solving the problem, which decides its rank."""
 
-from __future__ import annotations
-
 from hasim.core.moves import is_from_move
 from hasim.explain.cause import (
     join_clauses,

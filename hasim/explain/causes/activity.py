@@ -1,7 +1,5 @@
 """Report failures, pending operations and planned actions, which matter even if every resource ends up running."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from datetime import datetime, tzinfo
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """The error behind a failed operation, whose exit reason is often missing or too vague to act on."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.resource import Primitive

@@ -1,7 +1,5 @@
 """Search for everything that may keep a resource from running, starting from the scheduler's decision."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 

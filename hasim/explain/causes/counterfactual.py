@@ -1,7 +1,5 @@
 """Verification of causes by removing them from a copy of the CIB and running the scheduler again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from hasim.explain.cause import Cause, CauseDepth, list_cause_nodes, merge_causes

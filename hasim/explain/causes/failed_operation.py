@@ -1,7 +1,5 @@
 """Causes and remedies for failed operations, including starts that failed because a constraint is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Faults of a fence device that its agent does not report, or reports only vaguely."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Fencing that repeats whenever a node starts its cluster services, and the advice that ends it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

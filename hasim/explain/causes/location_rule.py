@@ -1,7 +1,5 @@
 """Identification of the node attribute that makes a location rule match."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Causes and remedies for lost nodes: missing quorum and pending fencing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import partial

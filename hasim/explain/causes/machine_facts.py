@@ -1,7 +1,5 @@
 """What has happened to the machines behind a missing node, which the cluster's status does not show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from hasim.explain.cause import format_names, list_cause_nodes, select_causes

@@ -1,7 +1,5 @@
 """Causes that keep machines from forming a cluster: addresses, firewalls, pcsd, and Corosync's configuration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Explanations for nodes that are unclean, offline, in standby or awaiting fencing."""
 
-from __future__ import annotations
-
 from datetime import UTC, tzinfo
 
 from hasim.core.cib import Cib

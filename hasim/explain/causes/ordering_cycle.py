@@ -1,7 +1,5 @@
 """Detection of constraints that form a cycle, which Pacemaker logs only as "Transition failed: terminated"."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from itertools import groupby

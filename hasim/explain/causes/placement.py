@@ -1,7 +1,5 @@
 """Explanation of why a resource runs on one node rather than another, or restarts in place."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 

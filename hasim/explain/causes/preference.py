@@ -1,7 +1,5 @@
 """The reason why a running resource is not on a given node, traced to the resource whose placement decides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial, reduce

@@ -4,8 +4,6 @@ The scores alone can mislead. An agent often raises its score after the promotio
 banned from a node lowers the promotion score there without leaving a term that names it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

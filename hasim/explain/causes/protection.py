@@ -1,7 +1,5 @@
 """Fencing and quorum devices that look healthy in the status, but would not work when they are needed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.scheduler.working_set import WorkingSet

@@ -1,7 +1,5 @@
 """The scores and the planned actions of the resources in a CIB."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, tzinfo

@@ -1,7 +1,5 @@
 """Faults of shared and replicated storage that the cluster does not detect, or reports only vaguely."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

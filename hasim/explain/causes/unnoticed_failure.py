@@ -1,7 +1,5 @@
 """The cause of an outage that the cluster has not detected."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node

@@ -1,7 +1,5 @@
 """The changes that the user has tried to make, and the refused ones that no later command made up for."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Tell what a recorded program was meant to change, using the table in ``changing_commands.toml``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache

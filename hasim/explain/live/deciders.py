@@ -1,7 +1,5 @@
 """Find the setting, constraint, or obstacle that decided a placement or a fencing."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

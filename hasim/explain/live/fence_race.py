@@ -3,8 +3,6 @@
 The simulation always lets one node win the race, so it cannot show that both may be powered off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import combinations
 from typing import Final

@@ -1,7 +1,5 @@
 """What happens to a resource if nobody intervenes, found by running a copy of the cluster past its deadlines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final

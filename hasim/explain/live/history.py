@@ -1,7 +1,5 @@
 """What the records of a simulation add to an explanation: past mistakes, restarts, and fencing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, tzinfo

@@ -1,7 +1,5 @@
 """The reason why the website's client gets no page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """The check that an action which an explanation announces does happen when the simulation continues."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final

@@ -3,8 +3,6 @@
 The episode names the trigger and the transition. The scheduler's explanation of that transition names the decider.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Commands that were refused and whose effect is still missing."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Explanations for a running simulation, which add runtime facts and history to what the CIB shows."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

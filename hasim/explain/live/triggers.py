@@ -1,7 +1,5 @@
 """Select and word the triggers of an episode."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from operator import attrgetter

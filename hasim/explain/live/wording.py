@@ -1,7 +1,5 @@
 """The full and the brief wording of a reason, and the sentences of a reaction."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Checks for common configuration mistakes, shared by `Session.why` and ``hasim check``."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Unsafe cluster properties, resource options, and fence devices."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Detection of resources that belong on the same node although no constraint keeps them there."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

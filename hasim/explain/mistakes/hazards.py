@@ -4,8 +4,6 @@ A hazard is a setting that works as documented, but removes a protection. Check 
 `Session.diagnose` lists them last, and ``hasim check`` warns about those in a CIB.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

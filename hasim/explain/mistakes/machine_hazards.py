@@ -1,7 +1,5 @@
 """Unsafe settings outside the CIB: those of systemd, Corosync, SBD, DRBD, and the services, and file permissions."""
 
-from __future__ import annotations
-
 import re
 import stat
 from collections.abc import Collection, Iterator, Sequence

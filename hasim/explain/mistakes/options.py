@@ -1,7 +1,5 @@
 """Detection of options that have no effect because they are misspelled, misplaced, or have an invalid value."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from difflib import get_close_matches

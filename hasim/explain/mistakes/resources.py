@@ -1,7 +1,5 @@
 """Detection of mistakes in the definitions and location constraints of individual resources."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from ipaddress import ip_interface

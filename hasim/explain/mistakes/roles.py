@@ -1,7 +1,5 @@
 """Detection of constraints that name a role which their resource can never have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib import Element

@@ -1,7 +1,5 @@
 """The changes that causes suggest, where they depend on the configuration and the status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.breakdown import ScoreIndex

@@ -1,7 +1,5 @@
 """The individual changes of a remedy, each with a description, command lines and a CIB edit."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial

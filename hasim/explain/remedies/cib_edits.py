@@ -1,7 +1,5 @@
 """Pure functions that edit a CIB's configuration or status the way the tools would."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial

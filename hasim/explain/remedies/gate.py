@@ -3,8 +3,6 @@
 It compares two CIBs. The second one comes from a trial on a running cluster or, without one, from editing the first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cached_property, partial

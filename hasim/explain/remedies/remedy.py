@@ -1,7 +1,5 @@
 """Remedies and their side effects."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import groupby, zip_longest

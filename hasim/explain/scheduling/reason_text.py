@@ -1,7 +1,5 @@
 """Descriptions of operation results and of the scheduler's reasons for actions."""
 
-from __future__ import annotations
-
 from hasim.core.scheduler.reason import ActionReason, ReasonKind
 from hasim.i18n import has_message, translate
 from hasim.simulator.stack.agents.ocf import find_result_text

@@ -1,7 +1,5 @@
 """The state of a resource after a transition, as a value that can be compared between scheduler runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 

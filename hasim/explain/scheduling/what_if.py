@@ -1,7 +1,5 @@
 """Scheduler runs on edited copies of a CIB, shared by explanations, remedies and forecasts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, tzinfo

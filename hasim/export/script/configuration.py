@@ -1,7 +1,5 @@
 """The crm or pcs commands that recreate a CIB, with variables for addresses and credentials."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The commands that give a newly installed server the packages, files, units, and firewall of a simulated one."""
 
-from __future__ import annotations
-
 import posixpath
 import stat
 from collections.abc import Iterable, Iterator, Mapping, Sequence

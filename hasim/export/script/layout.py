@@ -5,8 +5,6 @@ load the whole configuration in one step. ``create`` has finished only once the 
 replaces the configuration.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The variables, comments, and quoting of an exported script."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """Play the acceptance test of a project on the Board, and tabulate its results."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The cells that start a lesson and switch its cluster."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import suppress
 

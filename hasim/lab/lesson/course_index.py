@@ -1,7 +1,5 @@
 """The cell of the course index, which shows the learner's progress and links to their notebooks."""
 
-from __future__ import annotations
-
 from itertools import product
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`demo` and `demo_notes`: the scripted lecture of a lesson, or an instructor's own, and its presenter notes."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """`exercise`, which opens a task or a quiz in the panel that suits it."""
 
-from __future__ import annotations
-
 from hasim.course import Question
 from hasim.course.activities.factory import build_activity, classify_table
 from hasim.course.activities.task import Task

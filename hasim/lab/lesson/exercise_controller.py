@@ -1,7 +1,5 @@
 """What a learner can do in a task or a quiz: resume, check, watch a trial, and start over."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The card of a task or a quiz, with its goals, verdict, and buttons."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial

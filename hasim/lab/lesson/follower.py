@@ -1,7 +1,5 @@
 """Start each cell of a lesson from its checkpoint, and keep the learner's experiments as branches."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -1,7 +1,5 @@
 """`incident`: a panel with a ticket, staged hints, and a debrief."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from difflib import get_close_matches

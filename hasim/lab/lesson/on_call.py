@@ -1,7 +1,5 @@
 """`on_call`: the list of incidents, with the learner's progress and a recommendation."""
 
-from __future__ import annotations
-
 from html import escape
 
 import ipywidgets as widgets

@@ -1,7 +1,5 @@
 """`practice`: show the exercise that is due for review."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 

@@ -1,7 +1,5 @@
 """`short_test`: the eight-question test taken before and after the course."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """The cell that exports the final project as a shell script."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from html import escape

@@ -1,7 +1,5 @@
 """The card of a project, which plays the acceptance test and shows its results."""
 
-from __future__ import annotations
-
 from hasim.course import ExerciseResult
 from hasim.course.activities.acceptance import AcceptanceCase, list_cases
 from hasim.course.activities.task import Task

@@ -1,7 +1,5 @@
 """The attempts that the notebook's record keeps for grading, and the revisions that they belong to."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

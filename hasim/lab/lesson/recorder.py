@@ -1,7 +1,5 @@
 """Run a lesson's cells without a learner, and record the inputs that each one applies."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import re

@@ -1,7 +1,5 @@
 """The result of the last check, as a session's header stores it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from typing import Any

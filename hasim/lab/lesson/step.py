@@ -1,7 +1,5 @@
 """`your_turn`: a step of a lesson that the learner performs, with hints and a solution."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from contextlib import suppress

@@ -4,8 +4,6 @@
 the learner has watched on the docked Board. After Run All, the figures are visible.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The ``%%predict`` cell magic, which asks for a prediction before it runs the cell."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress

@@ -3,8 +3,6 @@
 This module only chooses what to explain: a result in the caption, or else an outage. `Session.why` explains it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final

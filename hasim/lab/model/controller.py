@@ -1,7 +1,5 @@
 """The commands of a Board. Widgets call them and observe the resulting state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """The state of the What if panel: the changed settings, and the comparison that they lead to."""
 
-from __future__ import annotations
-
 import time
 from math import inf
 from typing import Any, Final, NamedTuple

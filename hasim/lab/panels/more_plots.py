@@ -1,7 +1,5 @@
 """The panel that shows any plot of the session, with links to save it."""
 
-from __future__ import annotations
-
 from html import escape
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The placement graph and the timeline of the Board, which show the same moment as the diagram."""
 
-from __future__ import annotations
-
 from typing import Any, TypedDict
 
 import traitlets

@@ -1,7 +1,5 @@
 """The What if panel, which shows the user's own actions under other settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from html import escape

@@ -1,7 +1,5 @@
 """The animated cluster diagram, and the animator that turns new steps into its frames."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The bars above the diagram: the toolbar, the lecture controls and the autosave messages."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from html import escape
 from typing import Final

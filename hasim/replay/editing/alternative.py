@@ -1,7 +1,5 @@
 """Repeat what the user did in a session on a cluster with other settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from math import inf

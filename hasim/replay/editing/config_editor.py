@@ -1,7 +1,5 @@
 """Clicks and method calls, recorded as the commands that an administrator would type."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """Read-only descriptions of the resources and constraints of a session."""
 
-from __future__ import annotations
-
 from collections import namedtuple
 from typing import Any, NamedTuple
 

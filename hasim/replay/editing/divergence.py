@@ -1,7 +1,5 @@
 """Find the first decision at which a session and its alternative differ."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Keep the changes of an alternative in force."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Find the actions that had something to hit in only one of the two runs, which makes the other one look better."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 

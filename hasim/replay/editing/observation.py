@@ -1,7 +1,5 @@
 """Continue a session and its alternative, so that their totals cover the same time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import Final

@@ -1,7 +1,5 @@
 """Repeat the actions of a session on a cluster on which they may need another node, time, or command."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import combinations

@@ -1,7 +1,5 @@
 """The changes that an alternative can make, and the values that they can have."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The parts of the settings that need a simulated world: their values in it, and a fence device for its machines."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from hasim.core import configuration

@@ -5,8 +5,6 @@ stored in the header under ``kept``. A partial last line, left by a killed proce
 process has modified the file, writing raises `JournalConflictError` instead of overwriting its session.
 """
 
-from __future__ import annotations
-
 import json
 import zlib
 from collections.abc import Iterator, Mapping, Sequence

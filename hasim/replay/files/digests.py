@@ -1,7 +1,5 @@
 """Recompute the parameter digests in a CIB's status after values have been masked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 

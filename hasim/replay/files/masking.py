@@ -4,8 +4,6 @@ An imported configuration keeps only the parameter values that the simulation re
 secrets are detected by pattern and replaced when the session is exported.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import count

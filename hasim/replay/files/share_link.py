@@ -4,8 +4,6 @@ DATA is the session file, deflated with a preset dictionary and encoded as URL-s
 The number is the format version; changing the dictionary requires a new version.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

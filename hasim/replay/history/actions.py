@@ -1,7 +1,5 @@
 """What the user did. A click or a method call records its own verb, and `command_names` finds that of a command."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 

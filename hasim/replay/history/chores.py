@@ -1,7 +1,5 @@
 """The verbs of commands that look after a machine, such as "install" or "manual-stop"; see ``data/chores.toml``."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Final, NamedTuple
 

@@ -1,7 +1,5 @@
 """Which configuration a command line changed, and when."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ A command gets the verb of its effect, such as "move", whichever tool made it. W
 such as "install", or else is named by its program and subcommand.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """The differences between two configurations, as effects."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """A change that an input made, and that the cluster may react to."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol, cast

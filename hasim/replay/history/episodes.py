@@ -4,8 +4,6 @@ This is the only place that decides which events belong together and what set th
 timeline, and prediction feedback select from the episodes and put them into words.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The effects of a fault or its repair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import cast

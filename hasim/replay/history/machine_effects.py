@@ -1,7 +1,5 @@
 """The effects of an input on the machines: their power, interfaces, packages, and services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final

@@ -1,7 +1,5 @@
 """The state of each node as the timeline shows it, read quickly enough to be sampled after every event."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Mapping
 from itertools import product

@@ -1,7 +1,5 @@
 """The phases of an outage: how long the cluster took to notice it, to fence, and to recover, and how long it waited."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass

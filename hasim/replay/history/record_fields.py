@@ -1,7 +1,5 @@
 """Interpretation of the fields of event records."""
 
-from __future__ import annotations
-
 from hasim.simulator.stack.status.records import FenceRequestRecord, FenceResultRecord
 
 

@@ -5,8 +5,6 @@ report. Each step is replayed when its samples are first needed. `StateSample.do
 downtime that all tables, texts and plots use.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace

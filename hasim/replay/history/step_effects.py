@@ -3,8 +3,6 @@
 Kills and freezes come from the simulator's records. For the rest, the worlds before and after the input are compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

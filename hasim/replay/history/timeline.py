@@ -3,8 +3,6 @@
 Except in `ServiceSpan`, times are simulated seconds since the start of the session. An `end` of None means "until now".
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple

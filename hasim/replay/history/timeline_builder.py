@@ -1,7 +1,5 @@
 """Build a `Timeline` from the state samples and the actions of a session's steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from itertools import chain, groupby, pairwise

@@ -1,7 +1,5 @@
 """The steps of the timeline: what the user did, and what the cluster did by itself."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, pairwise, zip_longest

@@ -1,7 +1,5 @@
 """Selection of the node that runs the actions of a session and answers its queries."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.errors import UnknownNameError, VerbError, check_name

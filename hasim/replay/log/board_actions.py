@@ -1,7 +1,5 @@
 """The actions of the Board, such as ``{"kill": "db"}``, as the commands and faults that a session records."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Validation of the arguments of `Session.fault`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import combinations
 from typing import Any

@@ -1,7 +1,5 @@
 """Recognize the simultaneous link faults that together partition or heal the network."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple

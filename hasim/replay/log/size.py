@@ -5,8 +5,6 @@ that is too large must be recognized long before its end. Each input therefore c
 cost at its highest, from which the size of a whole file follows once a little of it has been replayed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Each verb is a row of ``data/verbs.toml``. To add one, see ``docs/how-to/extend.md``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache

@@ -1,7 +1,5 @@
 """Find the simulated agents that cannot reproduce a recorded status and must be replaced by stubs."""
 
-from __future__ import annotations
-
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.resource import Primitive

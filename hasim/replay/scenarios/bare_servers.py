@@ -1,7 +1,5 @@
 """The ``bare`` scenario: servers with Apache but no cluster software."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.replay.scenarios.header_validation import ScenarioOptions

@@ -1,7 +1,5 @@
 """The configuration files and the tutorial cluster configuration that the scenarios install."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from ipaddress import IPv4Network
 

@@ -3,8 +3,6 @@
 Addresses and the transport change. Timeouts, links, node ids, votes and the quorum device are preserved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Derivation of the software, addresses and hosts that an imported configuration requires."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

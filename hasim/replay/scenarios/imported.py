@@ -5,8 +5,6 @@ agents, and the systemd units and init scripts used as resources. Agents that ca
 stubs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Read the resource instances and node attributes recorded in the status section of a CIB."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ The resources are first started on a cluster with an empty configuration. The co
 histories are then installed atomically, after which the scheduler takes over.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

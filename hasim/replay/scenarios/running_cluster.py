@@ -1,7 +1,5 @@
 """The ``two-servers`` and ``tutorial`` scenarios: a running cluster without and with resources."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import lru_cache
 from math import inf

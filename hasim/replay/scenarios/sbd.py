@@ -1,7 +1,5 @@
 """SBD setup for the servers of an imported configuration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The network of a session: the addresses of its machines, gateway and fencing hardware."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

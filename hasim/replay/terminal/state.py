@@ -1,7 +1,5 @@
 """The immutable state of a terminal: its scrollback, its logins and its foreground job."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 

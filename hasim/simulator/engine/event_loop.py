@@ -1,7 +1,5 @@
 """The discrete-event loop, which is the only place where simulated time advances."""
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from importlib import import_module

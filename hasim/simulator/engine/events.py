@@ -1,7 +1,5 @@
 """Scheduled events, and the records of events that have occurred."""
 
-from __future__ import annotations
-
 from dataclasses import MISSING, dataclass, fields
 from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 

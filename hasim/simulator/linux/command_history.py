@@ -1,7 +1,5 @@
 """The lines that a login shell has run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import chain

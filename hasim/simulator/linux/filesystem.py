@@ -3,8 +3,6 @@
 Errors are built-in ``OSError`` subclasses with Linux's error numbers and messages, whatever the host platform.
 """
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field

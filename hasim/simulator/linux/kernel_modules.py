@@ -1,7 +1,5 @@
 """Kernel modules and the watchdog device that some of them provide."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from hasim.simulator.linux.filesystem import FileEntry, FileSystem, FileType

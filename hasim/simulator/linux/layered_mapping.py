@@ -1,7 +1,5 @@
 """An immutable mapping whose changed copies take little time and memory, however large it is."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, ItemsView, Iterator, KeysView, Mapping, ValuesView
 from itertools import compress
 from operator import is_not

@@ -1,7 +1,5 @@
 """The immutable state of one server: power, files, processes, units, packages, addresses and login shell."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -3,8 +3,6 @@
 The components of a world are immutable and shared between worlds, so a change is detected by comparing identity.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from hasim.simulator.engine import EventLoop

@@ -1,7 +1,5 @@
 """Operating system profiles: the names, paths and defaults that differ between Linux distributions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final, Literal
 

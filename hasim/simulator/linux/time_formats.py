@@ -1,7 +1,5 @@
 """Timestamp formats of logs and system tools."""
 
-from __future__ import annotations
-
 import re
 import struct
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The implementation of `ClusterConnection` for a program on a node of the simulated cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Cib

@@ -1,7 +1,5 @@
 """What an agent saw when its operation failed. Real agents often discard this, so it never appears in a log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

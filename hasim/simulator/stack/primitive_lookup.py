@@ -1,7 +1,5 @@
 """Look up primitives and their parameters in a configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """Advance simulated time until the cluster is idle."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack.agents import ocf

@@ -1,7 +1,5 @@
 """The frozen and mutable forms of a world that includes cluster software."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field

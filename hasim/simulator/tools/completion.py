@@ -3,8 +3,6 @@
 The functions are pure: the result depends only on the line and on the state of the node where it is typed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Each host records the digests of its files as they were last synchronized. A file that differs from its record is dirty.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase

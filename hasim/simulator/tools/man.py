@@ -1,7 +1,5 @@
 """The ``man`` command, which describes the cluster tools, Corosync's configuration, and the installed agents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from textwrap import fill, indent
 

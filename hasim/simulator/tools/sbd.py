@@ -3,8 +3,6 @@
 The daemon itself (``sbd watch``) is started by its service; see :mod:`hasim.simulator.stack.sbd`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final

@@ -1,7 +1,5 @@
 """The cluster-glue ``stonith`` tool, which lists the fencing plugins."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program

@@ -1,7 +1,5 @@
 """Split the arguments of a program into its subcommand, its operands, and its options."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """The events of an animation, which the learner can step through one at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Build an animation from session steps: replay its keyframes, caption them and set their durations."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

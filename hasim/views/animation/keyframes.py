@@ -1,7 +1,5 @@
 """Group claims into the few keyframes of an animation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final

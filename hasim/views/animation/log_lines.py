@@ -1,7 +1,5 @@
 """Find the log line that reports the event of a claim."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final

@@ -1,7 +1,5 @@
 """The claims that a caption consists of, before they are formatted as text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Final, cast

@@ -1,7 +1,5 @@
 """Look up and format the resources, nodes and hosts that captions mention."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final

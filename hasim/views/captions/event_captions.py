@@ -1,7 +1,5 @@
 """Turn simulation events into claims. Most events, such as transitions, probes and successful monitors, yield none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final

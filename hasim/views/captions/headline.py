@@ -5,8 +5,6 @@ describes the final state. A short third one may say what decided it. Claims are
 headline fits into two lines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Collect the claims of consecutive steps, from which both the headline and the frames are derived."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import dropwhile

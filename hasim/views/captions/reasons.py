@@ -1,7 +1,5 @@
 """The deciding reason of a headline. It is the reason that "Why?" gives, in fewer words."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final

@@ -3,8 +3,6 @@
 Every statement is read from the final state. The outcomes of the episodes decide the wording of a start.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

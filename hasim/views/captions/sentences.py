@@ -1,7 +1,5 @@
 """Join claims into sentences that fit in the diagram's caption area."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Serialize the quorum, link, fencing, storage, and timer state of a `ClusterView` as JSON for the diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import ceil
 from typing import Final

@@ -1,7 +1,5 @@
 """Why a live node does not take a stopped resource, in a few words for the node's card."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The scores of one resource, as the localized JSON that the diagram draws."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Mapping
 from typing import Final

@@ -1,7 +1,5 @@
 """Convert a `ClusterView` to the JSON that the front end draws, including the description of an outage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from textwrap import shorten

@@ -1,7 +1,5 @@
 """Tests for the cache that is keyed by element identity."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element
 from hasim.core.cib.identity_cache import cache_by_identity
 

@@ -1,7 +1,5 @@
 """Tests for dates, periods, and date specifications."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

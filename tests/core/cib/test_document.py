@@ -1,7 +1,5 @@
 """Tests for the immutable CIB document."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """Tests for parsing durations into milliseconds."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib.duration import parse_duration, read_duration, to_seconds

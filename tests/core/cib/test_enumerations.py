@@ -1,7 +1,5 @@
 """Tests that enumerated attribute values match the schemas that Pacemaker installs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree

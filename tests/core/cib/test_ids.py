@@ -1,7 +1,5 @@
 """Compare ID validation with the real crm_verify."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

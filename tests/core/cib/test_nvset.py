@@ -1,7 +1,5 @@
 """Tests for the precedence of name-value sets."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element, parse_xml
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import unpack_nvpairs

@@ -1,7 +1,5 @@
 """Tests for rule evaluation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

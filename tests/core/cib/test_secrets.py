@@ -1,7 +1,5 @@
 """Tests for masking secrets in a configuration."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib

@@ -1,7 +1,5 @@
 """Tests for parsing booleans and integers, and for sorting node names."""
 
-from __future__ import annotations
-
 from functools import cmp_to_key
 
 import pytest

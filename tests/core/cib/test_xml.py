@@ -1,7 +1,5 @@
 """Tests for XML parsing and serialization."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of the note that the status shows beside a resource whose probe found no agent."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The rules for counting failures and for the time of their expiry. ``fail_counts.yaml`` covers their effects."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.failcount import (

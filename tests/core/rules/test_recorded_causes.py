@@ -1,7 +1,5 @@
 """The rules by which the scheduler records the causes of scores and ties, on which hasim's explanations rely."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import INFINITY

@@ -1,7 +1,5 @@
 """Run the cases in this folder with hasim's scheduler, and confirm their expected results with the real one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

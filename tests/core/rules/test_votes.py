@@ -1,7 +1,5 @@
 """The rules by which votes decide quorum, as in votequorum(5). ``quorum.yaml`` covers what the scheduler does next."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.quorum import Quorum, calculate_quorum, can_set_expected_votes, has_tie_breaker_node

@@ -1,7 +1,5 @@
 """Tests that Check enforces each stated requirement and accepts equivalent actions."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """The properties that every built-in incident must have."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """The questions of post-mortems."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the class progress table."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -1,7 +1,5 @@
 """Tests for loading, checking, and grading tasks and incidents without a notebook."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.course import grade_session, load_incident, load_task

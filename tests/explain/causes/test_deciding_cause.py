@@ -1,7 +1,5 @@
 """Tests that explanations follow dependencies to the deciding cause, and that remedies remove leftover constraints."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

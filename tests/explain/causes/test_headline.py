@@ -1,7 +1,5 @@
 """Tests that the first line of an explanation states the planned action and its cause."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.explain.causes.resource import explain_resource

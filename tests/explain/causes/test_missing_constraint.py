@@ -1,7 +1,5 @@
 """Tests for the explanations and remedies of a start that failed because a constraint is missing."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

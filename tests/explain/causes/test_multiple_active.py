@@ -1,7 +1,5 @@
 """Tests for the explanations and remedies of resources that are active on several nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.explain.causes.resource import explain_resource

@@ -1,7 +1,5 @@
 """Tests for the explanations of constraints that form a cycle."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

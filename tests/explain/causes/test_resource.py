@@ -1,7 +1,5 @@
 """Tests that each kind of problem is explained by its root cause, and that the first remedy addresses that cause."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that removing the reported causes solves the problem, both in hasim and in the real ``crm_simulate``."""
 
-from __future__ import annotations
-
 import os
 import random
 from itertools import islice

@@ -1,7 +1,5 @@
 """Tests that explanations evaluate date rules in the session's time zone."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

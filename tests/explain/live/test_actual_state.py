@@ -1,7 +1,5 @@
 """Tests that an explanation does not state the cluster's view as a fact where the machines differ from it."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that explanations use what was recorded, and that their advice is safe, consistent and effective."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

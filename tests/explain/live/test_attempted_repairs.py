@@ -1,7 +1,5 @@
 """Tests for diagnoses of a wrong idea that a futile repair has followed."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that a diagnosis follows an intermediate state to its own cause, and promises no more than was tried."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that each clause about a resource is said only if the present state establishes it."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

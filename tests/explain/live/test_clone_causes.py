@@ -1,7 +1,5 @@
 """Tests that Why? gives only verified causes for promoted roles and clone instances."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

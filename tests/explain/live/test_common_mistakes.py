@@ -1,7 +1,5 @@
 """Tests that the first line of an explanation names the mistake, not only its symptom."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that an explanation names the fault, setting or constraint that decides."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Cluster, Session

@@ -1,7 +1,5 @@
 """Tests that an explanation names the group, the member, or the node that decided, and has a remedy that works."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

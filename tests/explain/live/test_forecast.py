@@ -1,7 +1,5 @@
 """Tests that an explanation announces an action only if it happens when the simulation continues."""
 
-from __future__ import annotations
-
 import re
 from importlib.resources import files
 

@@ -1,7 +1,5 @@
 """Tests for causes that the cluster's status does not show."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

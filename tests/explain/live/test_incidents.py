@@ -5,8 +5,6 @@ comment in the ``.expect`` file gives the source of the expected values. The rem
 `IncidentReplay.run_step`), in which ``|`` separates alternatives.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import cached_property

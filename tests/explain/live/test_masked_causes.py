@@ -1,7 +1,5 @@
 """Tests that a cause comes first although another state masks it, and that only commands that were run are shown."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for what a diagnosis says about nodes, fencing, quorum devices, SBD, and storage."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

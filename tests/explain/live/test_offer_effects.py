@@ -1,7 +1,5 @@
 """Tests that an offer has the effects that it lists and leaves no trap, whether it is typed or pasted."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

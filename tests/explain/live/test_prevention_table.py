@@ -1,7 +1,5 @@
 """Tests that a prevention is offered only if the same fault does less harm after its commands have been typed."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that the first remedy removes the reason for a problem, so that the problem does not return."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that explanations and captions name what was observed, and nothing that merely resembles it."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

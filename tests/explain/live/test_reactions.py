@@ -1,7 +1,5 @@
 """Tests that the reason for an outcome is that of its decision, whatever happens later."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the first remedy is the one that does the least harm when it is typed."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Tests that a diagnosis starts with the true cause of a mistake, and that its remedies work when they are typed."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Tests that no offer in the Python examples and the demos leaves the cluster less protected."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Tests that explanations name the mistake that keeps machines from forming a cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

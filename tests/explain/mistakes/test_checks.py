@@ -1,7 +1,5 @@
 """Tests for the checks that `Session.why` and ``hasim check`` share."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Compute the placement after a transition with the real ``crm_simulate``."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from pathlib import Path

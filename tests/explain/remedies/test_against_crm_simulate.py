@@ -1,7 +1,5 @@
 """Tests that the real ``crm_simulate`` places a resource on the requested node after a remedy is applied."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 

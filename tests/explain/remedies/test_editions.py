@@ -1,7 +1,5 @@
 """Tests that the crm, pcs, and low-level commands of a change all make the edit that its text describes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Tests that the gate rejects each kind of lost protection, on every route that knows only a CIB."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

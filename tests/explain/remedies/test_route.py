@@ -1,7 +1,5 @@
 """Tests for the way to a given node: remove what is in the way there, move, wait, and clear."""
 
-from __future__ import annotations
-
 import warnings
 
 import pytest

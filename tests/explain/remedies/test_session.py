@@ -1,7 +1,5 @@
 """Tests that running a remedy's commands in a session has the predicted result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Tests that a remedy removes all the constraints left by a move or ban."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.session import Session

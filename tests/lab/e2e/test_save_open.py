@@ -1,7 +1,5 @@
 """Browser tests for resuming, sharing, exporting, and importing sessions."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

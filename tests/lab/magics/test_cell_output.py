@@ -1,7 +1,5 @@
 """Tests that each cell that changes the cluster displays one caption and one figure."""
 
-from __future__ import annotations
-
 import re
 from importlib.util import find_spec
 from xml.etree import ElementTree

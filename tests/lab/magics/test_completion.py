@@ -1,7 +1,5 @@
 """Tests for completion and inspection in `%%on` cells, using IPython's completer."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for autosaving and resuming sessions."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from tempfile import TemporaryDirectory

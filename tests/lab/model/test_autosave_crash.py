@@ -1,7 +1,5 @@
 """Tests that autosave preserves every completed input when the process is killed at a random time."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

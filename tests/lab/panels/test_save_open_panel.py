@@ -1,7 +1,5 @@
 """Tests for the save, open, and import dialogs, and for the standalone import form."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the animation data that is sent to the cluster view."""
 
-from __future__ import annotations
-
 import gc
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests that the autosave file is always a valid session file with all completed inputs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

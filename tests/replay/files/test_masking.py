@@ -1,7 +1,5 @@
 """Tests that exports contain no secrets from the configuration or commands, and still replay identically."""
 
-from __future__ import annotations
-
 import bz2
 import re
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Tests for encoding sessions as links."""
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

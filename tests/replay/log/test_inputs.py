@@ -1,7 +1,5 @@
 """Tests for parsing and writing session files."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the "own" scenario: generated servers and stub agents."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Tests that a session restored from a status section matches the original cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.importers import parse_config

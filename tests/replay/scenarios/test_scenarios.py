@@ -1,7 +1,5 @@
 """Tests for session headers and the initial worlds of scenarios."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import CibError, Dialect, Unsupported

@@ -4,8 +4,6 @@ The commands do not modify anything outside their working directory. They never 
 files with plain names.
 """
 
-from __future__ import annotations
-
 import re
 from random import Random
 

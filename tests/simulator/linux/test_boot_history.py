@@ -1,7 +1,5 @@
 """The journal of earlier boots, and `last`."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Tests that unsupported features are reported as not simulated, and that mistakes fail as on a real machine."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 

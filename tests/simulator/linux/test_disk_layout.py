@@ -1,7 +1,5 @@
 """Tests for disks on servers with an OS profile: the system volume group, partitioning, sharing, and NFS clients."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for drbdadm metadata, roles, and split-brain recovery."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for the DRBD setups in tutorials, including dual-primary mode, firewalls, and stacked storage."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that huge numbers, forged archives, and recursive includes cause neither a hang nor a traceback."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for the file utilities and shell syntax used in tutorials. The real programs confirm the expected output."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

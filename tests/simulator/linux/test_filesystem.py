@@ -1,7 +1,5 @@
 """Tests for the immutable file system."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

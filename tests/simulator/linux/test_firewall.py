@@ -1,7 +1,5 @@
 """Tests for packet filtering with firewalld, ufw, and iptables."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -3,8 +3,6 @@
 HASIM_DRAWN sets the number of lines, and `pytest --hypothesis-seed=N` sets the seed.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

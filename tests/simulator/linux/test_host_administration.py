@@ -1,7 +1,5 @@
 """Tests for the commands that tutorials use to prepare and inspect a host."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the simulated Apache server's configuration, processes, and status page."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

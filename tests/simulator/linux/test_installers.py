@@ -1,7 +1,5 @@
 """Tests for the package managers and base images of the OS profiles."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

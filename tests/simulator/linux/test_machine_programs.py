@@ -1,7 +1,5 @@
 """Tests for process, network, remote access, and system information commands."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.simulator.linux.packages.executables import BASE_PROGRAMS

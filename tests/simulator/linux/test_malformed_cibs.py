@@ -1,7 +1,5 @@
 """Tests that the tools handle malformed and hostile CIBs without hanging or crashing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for mount and umount with a cluster-managed file system."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.simulator.linux.storage.mount_table import MountEntry, add_mount, list_mounts

@@ -1,7 +1,5 @@
 """Tests for event ordering, cancellation, and dormant recurring events."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Tests for package selection and installation with yum and rpm."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.packages.manager import version_key
 from tests.support.machines import create_simulation, run_shell
 

@@ -1,7 +1,5 @@
 """Tests for psql and for the replication status of PostgreSQL servers."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Compare the shell language with the real bash."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that quoted commands are parsed back into the original words by the real bash."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

@@ -1,7 +1,5 @@
 """Fuzz tests for the shell and the simulated programs."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

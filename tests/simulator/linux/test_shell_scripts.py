@@ -1,7 +1,5 @@
 """Compare shell scripts with the real bash, and check that unsupported features are reported."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

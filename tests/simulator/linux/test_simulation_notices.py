@@ -1,7 +1,5 @@
 """Tests for the notices about differences between simulated and real servers."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for LVM and file systems on shared disks, including path and power failures."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

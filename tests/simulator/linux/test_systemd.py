@@ -1,7 +1,5 @@
 """Tests for systemd unit files, dependencies, restarts, and booting."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

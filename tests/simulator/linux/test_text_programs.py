@@ -1,7 +1,5 @@
 """Compare sed, grep, and other text utilities with the real programs."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for the networks, package names, and stock files that tutorials assume."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

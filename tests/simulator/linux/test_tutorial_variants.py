@@ -1,7 +1,5 @@
 """Tests for steps that vary between tutorials: firewalls, host names, package sources, and legacy syntax."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

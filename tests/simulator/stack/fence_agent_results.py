@@ -7,8 +7,6 @@ The agents connect to the addresses that they are given, so run this module in a
 It requires fence-agents, ipmitool, and Pacemaker from Debian 12.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

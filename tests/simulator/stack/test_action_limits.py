@@ -1,7 +1,5 @@
 """Tests for node-action-limit, the maximum number of concurrent operations per node."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for alert agents and event selection."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

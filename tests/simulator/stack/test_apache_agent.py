@@ -1,7 +1,5 @@
 """Tests of the web server that the apache agent starts."""
 
-from __future__ import annotations
-
 from hasim import Session
 
 

@@ -1,7 +1,5 @@
 """Tests that the Apache agent looks up the PID file again after a configuration file changes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for CIB replication, persistence, and versioning."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib

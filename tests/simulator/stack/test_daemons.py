@@ -1,7 +1,5 @@
 """Tests for recovery after a cluster daemon is killed."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

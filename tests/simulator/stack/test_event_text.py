@@ -1,7 +1,5 @@
 """Tests for English and Japanese descriptions of event records."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

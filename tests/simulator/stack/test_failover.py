@@ -1,7 +1,5 @@
 """Tests for recovery, failover, and cleanup, based on recordings of a real cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for the classes of fence agents in imported clusters."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Compare the parameter checks of fence agents with a recording of the real agents."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for fencing, which must complete before a lost node's resources are recovered."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Dialect, Element

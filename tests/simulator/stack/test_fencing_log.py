@@ -1,7 +1,5 @@
 """Tests for scheduler log messages about fencing, and for self-fencing after quorum loss."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for SIGSTOP and SIGCONT cases that the recorded sessions do not cover."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

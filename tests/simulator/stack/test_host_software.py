@@ -1,7 +1,5 @@
 """Tests that resources and tools depend on what is installed and configured on a node, as they do on real nodes."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

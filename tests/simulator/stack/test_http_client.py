@@ -1,7 +1,5 @@
 """Tests for the outages that an HTTP client of the virtual IP observes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

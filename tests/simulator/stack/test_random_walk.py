@@ -1,7 +1,5 @@
 """Tests that random faults and commands preserve invariants and are reproducible."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

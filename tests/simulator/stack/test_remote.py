@@ -3,8 +3,6 @@
 They cover cases that the recordings in `tests/data/remote-sessions` do not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for SBD self-fencing with and without shared disks."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """The scheduler inputs that the DC saves."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

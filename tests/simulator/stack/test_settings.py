@@ -1,7 +1,5 @@
 """Tests for the table of supported settings and the warnings about unsupported settings."""
 
-from __future__ import annotations
-
 import json
 import re
 import warnings

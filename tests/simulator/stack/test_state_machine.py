@@ -4,8 +4,6 @@ The default seed is fixed, which detects regressions. To search for new bugs, pa
 or raise the number of inputs with HASIM_INPUTS.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import fields

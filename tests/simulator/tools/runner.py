@@ -1,7 +1,5 @@
 """Run hasim's low-level tools on files in memory and normalize their output."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import socket

@@ -1,7 +1,5 @@
 """Tests for the hint that follows the refusal of a misspelled agent."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

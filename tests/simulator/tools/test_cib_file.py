@@ -1,7 +1,5 @@
 """Tests for CIB files, their version numbers, and in-memory files."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Cib, Element

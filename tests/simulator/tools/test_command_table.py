@@ -1,7 +1,5 @@
 """Tests that each tool definition lists every option of the real tool."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 

@@ -1,7 +1,5 @@
 """Tests for tab completion of commands, options, and arguments."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

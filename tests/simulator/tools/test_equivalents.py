@@ -1,7 +1,5 @@
 """Tests that equivalent commands make the intended change in both the simulated and the real tools."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that the session and lower layers use no host processes, sockets, or files."""
 
-from __future__ import annotations
-
 import ast
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The manual pages of agents and of Corosync."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

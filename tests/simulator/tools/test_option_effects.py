@@ -1,7 +1,5 @@
 """Tests that each option has an effect, is documented as having none, or is rejected."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import cache

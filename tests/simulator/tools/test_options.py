@@ -1,7 +1,5 @@
 """Tests that command lines are parsed as getopt and GLib parse them."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.simulator.linux.programs.options import OptionError

@@ -1,7 +1,5 @@
 """Tests that every option and subcommand of the real tools is simulated or reported as not simulated."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -3,8 +3,6 @@
 The real program only runs the commands in `HARMLESS`, because the others could reset the machine.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Tests that an animation shows a fenced node as off, even if it has rebooted by the end."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that an animation explains why a node reset itself."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.sbd import create_sbd_cluster

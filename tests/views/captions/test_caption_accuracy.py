@@ -1,7 +1,5 @@
 """Tests that the locations in each caption match its frame. `animate` checks the headline."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Final

@@ -1,7 +1,5 @@
 """Tests that check every claim of every caption in the lessons and in random sessions; see `Evidence`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from random import Random

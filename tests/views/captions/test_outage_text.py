@@ -1,7 +1,5 @@
 """Tests for the description of an ongoing outage and its cause."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.i18n import translate

@@ -1,7 +1,5 @@
 """Select elements by XPath 1.0, and create, modify, replace and delete them as Pacemaker's CIB manager does."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from xml.etree import ElementTree

@@ -1,7 +1,5 @@
 """Find, set and delete name-value pairs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

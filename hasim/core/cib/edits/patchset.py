@@ -3,8 +3,6 @@
 Elements are identified by tag and id. Deletions come first, followed by the other changes in document order.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 The table reflects the RELAX NG schemas of Pacemaker 2.1.5. Later schemas are treated like the newest of these.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial

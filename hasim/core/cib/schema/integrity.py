@@ -1,7 +1,5 @@
 """Check ids, references and required attributes, with the error messages of libxml2."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 Only violations of every ``pacemaker-3.*`` schema are reported. See `enumerations` for enumerated attributes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ The flags are plain integers rather than an enumeration for speed, because they 
 Corresponds to `pcmk__action_relation_flags` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 # Action flags. Without OPTIONAL, an action is "required": `flags &= ~OPTIONAL` makes it so.

@@ -3,8 +3,6 @@
 Corresponds to `pe__calculate_digests` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import lru_cache
 from hashlib import md5

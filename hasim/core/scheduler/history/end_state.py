@@ -3,8 +3,6 @@
 Corresponds to `process_rsc_state` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.node import Node
 from hasim.core.resource import Resource
 from hasim.core.roles import OnFail, Role

@@ -6,8 +6,6 @@ entry, `hasim.core.scheduler.history.end_state` finalizes the state.
 Corresponds to `unpack_rsc_op`, `update_resource_state` and `check_operation_expiry` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from hasim.core.cib.status import HistoryEntry

@@ -3,8 +3,6 @@
 Corresponds to `native_add_running` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.node import Node

@@ -5,8 +5,6 @@ The two halves of a migration are recorded on two nodes, and either record may b
 Corresponds to `unpack_migrate_to_success` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.node import Node
 from hasim.core.resource import Primitive

@@ -5,8 +5,6 @@ Both are plain integers rather than enumerations for speed, because they are com
 Corresponds to `remap_because` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

@@ -3,8 +3,6 @@
 Corresponds to `unpack_shutdown_lock` and `pcmk__primitive_shutdown_lock` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.element import Element
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node

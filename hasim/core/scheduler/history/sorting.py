@@ -3,8 +3,6 @@
 Corresponds to `pe__is_newer_op` and `calculate_active_ops` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib.status import HistoryEntry

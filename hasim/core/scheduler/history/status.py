@@ -4,8 +4,6 @@ Corresponds to `unpack_status`, `unpack_node_history` and `unpack_lrm_resource` 
 Also corresponds to `find_anonymous_clone` in Pacemaker.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace

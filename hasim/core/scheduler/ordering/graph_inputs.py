@@ -3,8 +3,6 @@
 Corresponds to `should_add_input_to_graph` and `pcmk__graph_has_loop` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.node import NodeKind
 from hasim.core.resource import Clone
 from hasim.core.scheduler.actions.action import Action, OrderingEdge

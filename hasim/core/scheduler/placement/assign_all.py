@@ -13,8 +13,6 @@ promotable       chooses the instances to promote
 Corresponds to `assign_resources` and `apply_node_criteria` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from functools import cmp_to_key
 
 from hasim.core.cib.score import INFINITY

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__bundle_assign` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from functools import cmp_to_key
 
 from hasim.core.cib.score import INFINITY

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__clone_assign` and `pcmk__assign_instances` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cmp_to_key
 

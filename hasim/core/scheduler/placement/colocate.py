@@ -5,8 +5,6 @@ Pacemaker.
 Also corresponds to `pcmk__find_compatible_instance` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from hasim.core.cib.score import INFINITY, format_score

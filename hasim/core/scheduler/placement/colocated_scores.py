@@ -6,8 +6,6 @@ direct and indirect dependents are therefore added to its own scores, weighted b
 Corresponds to `pcmk__add_colocated_node_scores` and `pcmk__group_add_colocated_node_scores` in Pacemaker.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__group_assign` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.node import Node
 from hasim.core.resource import Group
 from hasim.core.scheduler.placement.node_assignment import assign, record_tables

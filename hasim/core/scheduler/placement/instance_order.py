@@ -3,8 +3,6 @@
 Corresponds to `pcmk__cmp_instance` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource

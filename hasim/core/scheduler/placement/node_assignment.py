@@ -3,8 +3,6 @@
 Corresponds to `pcmk__assign_resource` and `pcmk__unassign_resource` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.node import Node

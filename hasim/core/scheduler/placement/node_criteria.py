@@ -4,8 +4,6 @@ Corresponds to `apply_stickiness`, `check_failure_threshold`, `pcmk__threshold_r
 in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY, format_score
 from hasim.core.failcount import index_failure_nodes, is_fail_count
 from hasim.core.node import Node

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__sort_nodes` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cmp_to_key
 

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__primitive_assign` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import INFINITY
 from hasim.core.constraints import Colocation
 from hasim.core.node import Node

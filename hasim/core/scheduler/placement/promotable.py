@@ -4,8 +4,6 @@ Corresponds to `pcmk__set_instance_roles`, `pcmk__add_promotion_scores` and `pcm
 Pacemaker.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cmp_to_key
 

@@ -4,8 +4,6 @@ Corresponds to `pcmk__ban_insufficient_capacity`, `pcmk__consume_node_capacity` 
 Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib.score import INFINITY

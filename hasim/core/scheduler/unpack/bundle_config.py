@@ -7,8 +7,6 @@ becomes a clone whose instances run on those guest nodes.
 Corresponds to `create_container_resource` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from ipaddress import ip_address
 

@@ -15,8 +15,6 @@ The `history` package unpacks the operation histories. The constraints (`locatio
 Corresponds to `pcmk_unpack_scheduler_input` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from datetime import UTC, tzinfo
 
 from hasim.core.cib.document import Cib

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__unpack_colocation` and `pcmk__new_colocation` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from hasim.core.cib.element import Element

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__apply_node_health` and `pe__sum_node_health_scores` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.score import add, parse_score
 from hasim.core.constraints import Location, NodeScore
 from hasim.core.node import Node

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__unpack_location` and `pcmk__apply_locations` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

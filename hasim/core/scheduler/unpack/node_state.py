@@ -3,8 +3,6 @@
 Corresponds to `determine_online_status_fencing` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.element import Element
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer

@@ -3,8 +3,6 @@
 Corresponds to `unpack_nodes` and `pe_create_node` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib.element import Element

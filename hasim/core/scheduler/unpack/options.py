@@ -3,8 +3,6 @@
 Corresponds to `unpack_config` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

@@ -3,8 +3,6 @@
 Corresponds to `determine_remote_online_status` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.element import Element
 from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.node import Node

@@ -4,8 +4,6 @@ Corresponds to `unpack_resources` and `pe__unpack_resource` in Pacemaker.
 Also corresponds to `unpack_template` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from hasim.core.cib.duration import parse_duration, to_seconds

@@ -3,8 +3,6 @@
 Corresponds to `pcmk__unpack_rsc_ticket` and `unpack_ticket_state` in Pacemaker.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib.element import Element
 from hasim.core.constraints import Ticket, TicketConstraint
 from hasim.core.resource import Primitive, Resource

@@ -3,8 +3,6 @@
 Corresponds to the stylesheets `upgrade-*.xsl` of Pacemaker's schemas.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

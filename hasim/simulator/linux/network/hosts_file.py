@@ -1,7 +1,5 @@
 """Lookups in a machine's /etc/hosts."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.machine import Machine

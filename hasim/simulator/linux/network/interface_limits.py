@@ -1,7 +1,5 @@
 """Errors for network interfaces and addresses that a tutorial uses but the session does not have."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """Packet filter rules, the common model behind firewalld, ufw and iptables."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ One switch connects all machines and external hosts (the gateway, ping targets).
 provides a redundant link between the machines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network

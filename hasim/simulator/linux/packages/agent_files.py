@@ -4,8 +4,6 @@ A packaged agent is a short script that calls hasim's model of it. The cluster c
 has been changed. Any other file is run as a shell script.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 

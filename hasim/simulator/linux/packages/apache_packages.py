@@ -1,7 +1,5 @@
 """The Apache packages of Debian and SUSE, whose files differ from those of Enterprise Linux."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.data import read_rootfs

@@ -1,7 +1,5 @@
 """Prebuilt machines for the start of a scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """The packages of each dialect: the base system and the cluster software."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """Generated package files. Files with fixed content are in ``data/rootfs``."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Dialect
 
 PLACEHOLDER = "# hasim does not read this file.\n"

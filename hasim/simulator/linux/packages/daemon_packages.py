@@ -1,7 +1,5 @@
 """Packages for fence agents and for servers that run as cluster resources, such as nginx, HAProxy and MariaDB."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from operator import itemgetter
 from textwrap import indent

@@ -4,8 +4,6 @@ Packages are defined once, with the names and paths of Enterprise Linux. ``data/
 a family lacks or names differently, and adds the packages that have little or no content of their own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The names of packaged programs and resource agents; see ``data/programs.toml``."""
 
-from __future__ import annotations
-
 from hasim.data import load_toml
 
 POSTGRES_VERSIONS = ("9.3", "9.4", "9.5", "9.6", *map(str, range(10, 19)))

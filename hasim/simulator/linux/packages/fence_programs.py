@@ -3,8 +3,6 @@
 Enterprise Linux has a package for each agent or family of agents. Elsewhere, one package has all of them.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Final
 

@@ -4,8 +4,6 @@ Repositories are read from the machine's /etc/yum.repos.d, so editing ``exclude=
 With an OS profile, every package of the catalog is available.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from configparser import ConfigParser, Error

@@ -1,7 +1,5 @@
 """The PostgreSQL packages of each family of distributions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.simulator.linux.os_profile import OsProfile

@@ -1,7 +1,5 @@
 """Relate the package names that tutorials use to those of the catalog, and to their programs and units."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Dialect, Unsupported

@@ -1,7 +1,5 @@
 """Configuration files and drop-in directories of a fresh server that tutorials edit, but that hasim does not read."""
 
-from __future__ import annotations
-
 from hashlib import md5
 
 from hasim.simulator.linux.machine import InterfaceAddress, Machine

@@ -1,7 +1,5 @@
 """Basic programs (echo, seq, sleep), program launchers (env, xargs, bash), and programs that need a terminal."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal, InvalidOperation
 

@@ -1,7 +1,5 @@
 """The ``test`` and ``[`` commands, which evaluate conditions on files, strings, and numbers."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.programs.machine_context import MachineContext

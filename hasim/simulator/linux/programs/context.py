@@ -4,8 +4,6 @@ A program is the same whether it runs on a simulated node or, with `CIB_file`, o
 Only the `FileAccess` and the `ClusterConnection` in its `ProgramContext` are different.
 """
 
-from __future__ import annotations
-
 import ntpath
 import posixpath
 from collections.abc import Callable

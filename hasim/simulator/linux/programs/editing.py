@@ -1,7 +1,5 @@
 """Editing a file in the terminal's editor."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.simulator.linux.programs.context import ProgramContext

@@ -1,7 +1,5 @@
 """The ``expr`` command, which evaluates the expression given in its arguments."""
 
-from __future__ import annotations
-
 import operator
 import re
 

@@ -1,7 +1,5 @@
 """Programs that read the file system: ls, stat, find, readlink, realpath, basename, dirname."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Programs that change the file system: cp, mv, rm, mkdir, rmdir, touch, ln, chmod, chown, chgrp."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import reduce

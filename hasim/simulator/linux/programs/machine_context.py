@@ -1,7 +1,5 @@
 """The context of a program on a simulated machine, with access to the simulation and its time."""
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

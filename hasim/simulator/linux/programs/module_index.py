@@ -1,7 +1,5 @@
 """An index of the modules that implement the base system's programs. Importing it registers them."""
 
-from __future__ import annotations
-
 from hasim.data import load_toml
 from hasim.simulator.linux.packages.executables import NO_EFFECT_PROGRAMS, POSTGRES_SETUP_PROGRAMS
 from hasim.simulator.linux.programs.registry import register_module

@@ -4,8 +4,6 @@ Short options can be combined (`-Af1`), values can be attached or separate, and 
 accepts unambiguous prefixes of long options.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import Enum
 

@@ -1,7 +1,5 @@
 """The ``printf`` command, which behaves like the bash builtin."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """Shared infrastructure for base system programs: registration, GNU-style option parsing and input files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

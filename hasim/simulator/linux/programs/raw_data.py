@@ -3,8 +3,6 @@
 Simulated files hold text, so random data consists of letters and digits.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """Distinguish real names that hasim does not simulate from misspelled ones; see ``data/real_names.toml``."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.data import load_toml
 from hasim.simulator.linux.filesystem import FileSystem

@@ -1,7 +1,5 @@
 """The ``tar`` archiver. A simulated archive is a text file with one JSON array per member."""
 
-from __future__ import annotations
-
 import json
 
 from hasim.core.cib import Unsupported

@@ -3,8 +3,6 @@
 Using a directive of an unloaded module is a configuration error.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Lookup, parsing and enablement of systemd unit files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Evaluation of the integer expressions in ``$((...))``, in 64 bits as in bash."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Commands that a script starts in the background. Only ``sleep`` is simulated, as a stand-in for a daemon."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import SleepEndDue

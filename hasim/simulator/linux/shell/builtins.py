@@ -1,7 +1,5 @@
 """Shell builtins, which read or change the shell's own state."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import is_number

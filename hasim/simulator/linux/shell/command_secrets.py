@@ -1,7 +1,5 @@
 """Find and mask the passwords in a command that was typed on a simulated machine."""
 
-from __future__ import annotations
-
 from hasim.core.cib.secrets import MASK, Span, find_secrets, replace_spans
 from hasim.simulator.linux.programs.registry import list_programs
 from hasim.simulator.linux.shell.interpreter import BUILTINS

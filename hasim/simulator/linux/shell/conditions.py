@@ -1,7 +1,5 @@
 """File, string and integer tests for ``test``, ``[`` and ``[[``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -3,8 +3,6 @@
 The order is: braces, tilde, parameters, commands and arithmetic, splitting into fields, file names, removal of quotes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Glob patterns (``*``, ``?`` and ``[...]``), pathname expansion and brace expansion."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Execute parsed commands: lists, pipelines, control flow and PATH lookup."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

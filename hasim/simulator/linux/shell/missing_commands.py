@@ -1,7 +1,5 @@
 """Detection of whether a missing command is absent from hasim or only from the simulated machine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """A recursive-descent shell parser with one token of lookahead and bash's error messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Quoting of command lines that are shown to users, who may copy them into a shell."""
 
-from __future__ import annotations
-
 import shlex
 from typing import Final
 

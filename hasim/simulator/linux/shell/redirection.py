@@ -1,7 +1,5 @@
 """Redirection of file descriptors to files, here-documents and other descriptors."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import is_number

@@ -1,7 +1,5 @@
 """Script startup, including the ``#!`` line and the initial shell state."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Shell state, command streams and the interface to the host machine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from copy import copy

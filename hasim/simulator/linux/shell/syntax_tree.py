@@ -1,7 +1,5 @@
 """Syntax tree nodes of the shell. They are immutable, so that function definitions can be stored in a world."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -3,8 +3,6 @@
 Here-documents are read at the end of the line that contains their redirection.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """History expansion, and hints for lines that were pasted from a web page."""
 
-from __future__ import annotations
-
 import re
 from unicodedata import normalize
 

@@ -1,7 +1,5 @@
 """Parser for one shell word: quotes, escapes, and ``$`` and backquote expansions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -5,8 +5,6 @@ local (see :mod:`hasim.simulator.linux.storage.layout`). Volumes are identified 
 :mod:`hasim.simulator.linux.storage.device_paths` defines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType

@@ -5,8 +5,6 @@ the other's, the older replica is resynchronized. Otherwise they are in split br
 one discards its data.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.simulator.engine import EventRecord

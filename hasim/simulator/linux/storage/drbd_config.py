@@ -1,7 +1,5 @@
 """A parser for drbd.conf(5) in the syntax of DRBD 8.4 and 9."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

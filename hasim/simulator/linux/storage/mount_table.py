@@ -1,7 +1,5 @@
 """A machine's mount table and block devices. The table is stored in /run, so a reboot clears it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.simulator.linux.filesystem import FileEntry, FileType

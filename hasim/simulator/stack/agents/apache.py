@@ -1,7 +1,5 @@
 """The apache agent. It reads the pid file path from Apache's configuration, ignoring any errors in that file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The DRBD agent: a replicated block device whose promotion scores reflect which replicas are up to date."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The Dummy agent, a resource backed only by a state file. Deleting the file simulates a crash."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import is_number

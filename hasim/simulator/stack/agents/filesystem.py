@@ -1,7 +1,5 @@
 """The Filesystem agent, which mounts a device and detects concurrent mounts of a non-cluster file system."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import is_number

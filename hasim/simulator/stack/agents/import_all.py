@@ -1,7 +1,5 @@
 """Register all agents by importing every module in this package and its subpackages."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pkgutil import walk_packages
 

@@ -1,7 +1,5 @@
 """The IPaddr2 agent, which adds an address to an interface. It does not detect duplicates on other machines."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from ipaddress import IPv4Network

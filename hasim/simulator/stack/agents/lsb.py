@@ -3,8 +3,6 @@
 An init script from a package controls a systemd unit. Any other script runs a daemon with the script's name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.simulator.linux.machine import Machine

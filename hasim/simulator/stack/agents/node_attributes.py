@@ -4,8 +4,6 @@ Names and defaults are those of the agents in Pacemaker 2.1, resource-agents 4.1
 type alone, because vendors ship copies under their own providers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final

@@ -4,8 +4,6 @@ The model covers the server process, the data position (the number of primaries 
 network, and the lock file that prevents a crashed primary from restarting with diverged data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import is_number

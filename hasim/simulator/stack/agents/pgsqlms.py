@@ -1,7 +1,5 @@
 """The pgsqlms agent (PAF). PostgreSQL servers start as standbys, and the primary sets their promotion scores."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

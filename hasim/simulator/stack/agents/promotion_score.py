@@ -1,7 +1,5 @@
 """The node attribute in which an agent publishes its promotion score, as ``crm_attribute --promotion`` does."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.stack.agents import AgentCall

@@ -3,8 +3,6 @@
 The shell belongs to a higher layer, so scripts are passed to it as a `ScriptRequest`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Parser for the XML that an OCF agent prints for the ``meta-data`` action."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import CibError, Element

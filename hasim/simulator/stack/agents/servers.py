@@ -1,7 +1,5 @@
 """The agents of nginx, HAProxy and MariaDB. Each starts a server and monitors the process in its pid file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """The anything (runs any program as a daemon), MailTo (reports starts and stops), and Delay (sleeps) agents."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import ClassVar

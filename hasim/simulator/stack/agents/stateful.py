@@ -1,7 +1,5 @@
 """The Stateful agent, a promotable resource backed only by a state file."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import is_number

@@ -1,7 +1,5 @@
 """HTTP requests that web server agents use to check a status page."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from hasim.core.cib import is_number

@@ -3,8 +3,6 @@
 The devices themselves, and what they do to machines, are in :mod:`hasim.simulator.stack.fencing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

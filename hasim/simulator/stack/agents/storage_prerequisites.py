@@ -5,8 +5,6 @@ resource, and a DRBD device or volume group that is a resource. Anything the clu
 exist. The exit statuses match the real agents.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ process is killed. Promotion scores come from the imported status if there is on
 a monitoring agent publishes its node attribute (see :mod:`~hasim.simulator.stack.agents.node_attributes`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """The systemd resource class. Starts and stops run as systemd jobs, and the unit state determines the status."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.scheduler.history.result_codes import ExecutionStatus

@@ -1,7 +1,5 @@
 """Evaluation of the rules in ``data/agent_checks.toml``, which agents apply before they run an action."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The VirtualDomain agent, which manages a libvirt virtual machine and supports live migration."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib.value_parsing import is_true

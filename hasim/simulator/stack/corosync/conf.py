@@ -4,8 +4,6 @@ Only keys that change the behavior of the simulated cluster are interpreted; all
 ``corosync-cmapctl``. See corosync.conf(5) and votequorum(5).
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterator, Mapping

@@ -5,8 +5,6 @@ key is *refused* if some of its values change behavior that hasim does not simul
 Keys and sections that are not listed are ignored, as Corosync itself does. See corosync.conf(5) and votequorum(5).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum

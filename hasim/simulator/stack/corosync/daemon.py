@@ -1,7 +1,5 @@
 """The life cycle of the Corosync daemon."""
 
-from __future__ import annotations
-
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import (
     MachineOff,

@@ -1,7 +1,5 @@
 """The corosync-qdevice and corosync-qnetd daemons and the connection between them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hasim.simulator.engine import ScheduledEvent, on

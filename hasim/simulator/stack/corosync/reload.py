@@ -1,7 +1,5 @@
 """Reloading of corosync.conf by running Corosync daemons, as requested by ``corosync-cfgtool -R``."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 
 from hasim.core.cib import Unsupported

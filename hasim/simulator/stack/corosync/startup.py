@@ -1,7 +1,5 @@
 """The files and interfaces that Corosync reads at startup, and the resulting errors."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from ipaddress import AddressValueError, IPv4Address, ip_interface
 

@@ -6,8 +6,6 @@ All nodes of a partition install the new ring at the same time. While they wait 
 old membership and quorum stay in effect, and no messages are delivered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.simulator.engine import ScheduledEvent, on

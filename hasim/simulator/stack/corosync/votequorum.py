@@ -1,7 +1,5 @@
 """Corosync's quorum service, which applies the rules of `hasim.core.quorum` to the state of a daemon."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.core.quorum import calculate_quorum, has_tie_breaker_node

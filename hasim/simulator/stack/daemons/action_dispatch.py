@@ -1,7 +1,5 @@
 """Dispatch of transition graph actions to the executors and controllers."""
 
-from __future__ import annotations
-
 from hasim.core.failcount import parse_name
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.reason import ActionReason, ReasonKind

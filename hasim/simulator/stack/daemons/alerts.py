@@ -5,8 +5,6 @@ attribute daemon that writes to the CIB sends attribute alerts. Without ``select
 events. See "Alerts" in Pacemaker Explained, and lib/lrmd/lrmd_alerts.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial

@@ -7,8 +7,6 @@ One daemon is the writer. When it is lost, the others elect a new writer, which 
 restores values that had been removed from the CIB, such as those of a node whose controller died.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import INFINITY, Cib, Element, is_number

@@ -5,8 +5,6 @@ needs with :func:`requires`. While any of them is frozen, the handler's events a
 are retried in order when a daemon resumes or exits, so a handler must check that its event still applies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import wraps
 from operator import attrgetter

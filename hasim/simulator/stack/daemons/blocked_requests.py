@@ -6,8 +6,6 @@ The controller handles nothing else until the daemon continues or the request ti
 * For the attribute daemon, the DC exits with a fatal error, and pacemakerd shuts the node's cluster software down.
 """
 
-from __future__ import annotations
-
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish

@@ -4,8 +4,6 @@ Synchronized copies are the same object, so a change is made once and stored on 
 node keeps a separate copy until it rejoins and receives the copy that the DC selects.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Handle requests from tools to delete a resource's history, record a failure, or reprobe all resources."""
 
-from __future__ import annotations
-
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.transition import PrimitiveReference
 from hasim.simulator.engine import ScheduledEvent, on

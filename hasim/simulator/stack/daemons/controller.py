@@ -1,7 +1,5 @@
 """The controller of one node: starting, waiting for a DC, and shutting down."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import Element

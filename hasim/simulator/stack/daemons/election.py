@@ -1,7 +1,5 @@
 """DC election, the join process, and the handling of lost nodes."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.failcount import parse_name
 from hasim.core.properties import DC_BUILDS

@@ -6,8 +6,6 @@ recurring operation with an unchanged result runs again only after its machine h
 simulate.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """The messages of daemons that lose their connection to another daemon, as recorded from Pacemaker 2.1.5."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.simulator.stack.daemons.daemon_log import LogMessage

@@ -3,8 +3,6 @@
 Events for a frozen daemon are queued by :mod:`hasim.simulator.stack.daemons.backlog`.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from hasim.core.cib import Unsupported

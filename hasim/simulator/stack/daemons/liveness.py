@@ -5,8 +5,6 @@ pacemakerd checks one daemon per second, in turn, and kills one that has failed 
 `check_next_subdaemon` in daemons/pacemakerd/pcmkd_subdaemons.c.
 """
 
-from __future__ import annotations
-
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import KILL, kill
 from hasim.simulator.stack.daemons import events

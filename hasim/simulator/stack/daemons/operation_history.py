@@ -1,7 +1,5 @@
 """The operation histories that a controller maintains for its node and writes to the CIB."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from sys import intern
 from types import MappingProxyType

@@ -1,7 +1,5 @@
 """Evaluate operation results on the DC, confirming actions and counting failures."""
 
-from __future__ import annotations
-
 from hasim.core.failcount import LAST_FAILURE_PREFIX, format_name, is_counted_failure, is_fatal_failure
 from hasim.core.properties import get_flag
 from hasim.simulator.engine import ScheduledEvent, on

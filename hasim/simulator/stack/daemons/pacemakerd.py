@@ -1,7 +1,5 @@
 """Start, monitor, respawn and stop pacemakerd and its six child daemons."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 

@@ -1,7 +1,5 @@
 """The files in which the DC saves the input of each transition."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from typing import Final

@@ -1,7 +1,5 @@
 """Scheduler log messages about problems, actions, input files, and deadlocked transitions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib.duration import parse_duration

@@ -1,7 +1,5 @@
 """Pure functions that edit the status section: node states, operation histories, transient attributes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 

@@ -5,8 +5,6 @@ are cached, because the scheduler often runs twice on the same CIB in the same s
 search.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import tzinfo
 from typing import Final

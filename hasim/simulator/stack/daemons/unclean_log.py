@@ -3,8 +3,6 @@
 The formats match Pacemaker 2.1.5 (`pe_fence_node`, `schedule_fencing_and_shutdowns`) or Pacemaker 1.1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib import Dialect

@@ -1,7 +1,5 @@
 """Crash loops: a fault of one machine that makes a primitive crash soon after every start there."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from hasim.simulator.engine import ScheduledEvent, on

@@ -1,7 +1,5 @@
 """External faults that a learner can inject into power, cables, connections, hosts, shared disks, and resources."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

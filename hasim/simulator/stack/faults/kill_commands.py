@@ -1,7 +1,5 @@
 """Find the running instances of a resource and build the shell commands that take them down."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the resources that a program takes down without the cluster's knowledge."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from hasim.simulator.linux.machine import Machine

@@ -4,8 +4,6 @@ This works for any agent: candidates are removed one by one from a copy of the m
 that the resource is no longer running.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

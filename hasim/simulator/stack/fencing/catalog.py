@@ -4,8 +4,6 @@ The table covers fence-agents 4.12 and the stonith plugins of cluster-glue 1.0.1
 pages and source code, and a few agents that are packaged separately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Final, NamedTuple

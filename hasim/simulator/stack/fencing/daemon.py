@@ -1,7 +1,5 @@
 """The life cycle of the fencer, which obtains its state from its peers at startup and loses it on exit."""
 
-from __future__ import annotations
-
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessStarted
 from hasim.simulator.stack.daemons import events

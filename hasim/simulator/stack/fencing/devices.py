@@ -4,8 +4,6 @@ The fencer of every node registers each configured device, unless the device is 
 from that node. A device can be used without being started; starting it only makes the cluster monitor it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Mapping, Sequence

@@ -4,8 +4,6 @@ After successful fencing, the node's state is set to down and its history is del
 its resources elsewhere. The DC does this regardless of who requested the fencing.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib import Element, is_number
 from hasim.core.cib.duration import parse_duration
 from hasim.core.properties import DEFAULTS

@@ -8,8 +8,6 @@ With ``stonith-watchdog-timeout`` and no working device, the fencer waits until 
 it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
 """
 
-from __future__ import annotations
-
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import requires

@@ -4,8 +4,6 @@ Each stub models the dependency and effect that :mod:`~hasim.simulator.stack.fen
 assumes that addresses and credentials are correct.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from typing import Final

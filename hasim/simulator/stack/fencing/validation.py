@@ -1,7 +1,5 @@
 """The parameter checks and error output that the agents of fence-agents 4.12 share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 

@@ -3,8 +3,6 @@
 The controller executes the operations itself, so the resource has no process on any machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

@@ -3,8 +3,6 @@
 Corresponds to `remote_node_up` and `remote_node_down` in Pacemaker's controller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib import Element

@@ -1,7 +1,5 @@
 """The pacemaker-remoted daemon, which executes operations for the cluster node that connects to it."""
 
-from __future__ import annotations
-
 from hasim.core.cib import is_number
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessSignaled, ProcessStarted

@@ -4,8 +4,6 @@ A guest is a process on its host, with a :class:`GuestMachineSpec` in its proces
 process starts, and powers off when the process exits for any reason.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

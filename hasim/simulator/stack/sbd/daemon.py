@@ -1,7 +1,5 @@
 """The life cycle of the sbd daemon, and the effect of its exit on the machine."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

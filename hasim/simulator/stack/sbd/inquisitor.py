@@ -7,8 +7,6 @@ Health checks follow `src/sbd-pacemaker.c` and `src/sbd-cluster.c`. A healthy re
 unhealthy report invalidates it, and nothing is reported in a transient state.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import Final
 

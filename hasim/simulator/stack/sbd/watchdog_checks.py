@@ -5,8 +5,6 @@ exits without restarting on a node that lacks sbd or has a longer watchdog timeo
 `lib/common/watchdog.c`).
 """
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from hasim.core.cib.duration import parse_duration
 from hasim.core.properties import get_property, read_properties

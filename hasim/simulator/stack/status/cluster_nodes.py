@@ -1,7 +1,5 @@
 """The machines that belong to the cluster, as opposed to the server of its quorum device."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.machine import Machine

@@ -1,7 +1,5 @@
 """The status of a cluster as each node's CIB reports it, and the resources that are actually running."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from collections import deque

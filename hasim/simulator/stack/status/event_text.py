@@ -1,7 +1,5 @@
 """Localized descriptions of the records in a cluster's history."""
 
-from __future__ import annotations
-
 from hasim.core.cib.score import format_score
 from hasim.i18n import translate
 from hasim.simulator.engine import EventRecord

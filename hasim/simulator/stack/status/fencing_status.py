@@ -1,7 +1,5 @@
 """The fencing operations that explain the present state of the nodes, for both the diagram and the timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name

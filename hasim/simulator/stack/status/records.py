@@ -1,7 +1,5 @@
 """The types of the records in a cluster's history, as returned by :meth:`hasim.Session.records`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

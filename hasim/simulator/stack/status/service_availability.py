@@ -5,8 +5,6 @@ that only monitor the cluster are not services. The service that contains the we
 while a client's request succeeds. Any other is up while a machine runs its required parts (`assess_service`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Selection of the node whose copy of the CIB answers a query. The copies differ while the cluster is partitioned."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import Cib

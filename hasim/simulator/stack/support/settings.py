@@ -5,8 +5,6 @@
 Pacemaker also ignores names that are not in the table. Agents use such names to store their own data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum

@@ -1,7 +1,5 @@
 """Detect configurations that cannot run in a simulated cluster before they are stored."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from hasim.core.cib import Cib, Element, Unsupported

@@ -3,8 +3,6 @@
 This module never accesses the real file system. The caller loads the files beforehand and saves them afterward.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

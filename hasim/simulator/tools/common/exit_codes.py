@@ -1,7 +1,5 @@
 """Pacemaker's exit statuses and return codes, and system errors."""
 
-from __future__ import annotations
-
 from hasim.data import load_toml
 
 

@@ -3,8 +3,6 @@
 Simulated tools use it to print their lists in the same order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 _PRIMES = {8: 7, 16: 13, 32: 31, 64: 61, 128: 127, 256: 251, 512: 509}

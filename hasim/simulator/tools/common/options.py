@@ -1,7 +1,5 @@
 """Command-line option definitions, which are shared by the parser, the usage text, and completion."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any

@@ -3,8 +3,6 @@
 Each is stored as `shadow.NAME` in `CIB_shadow_dir`, which defaults to Pacemaker's CIB directory.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable
 from dataclasses import replace

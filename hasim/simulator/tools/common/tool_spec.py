@@ -4,8 +4,6 @@ A `ToolSpec` is used for parsing, the usage text, completion, and the command re
 the real tool uses GLib's option parser or getopt, or is a shell script, because each reports usage errors differently.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import Enum

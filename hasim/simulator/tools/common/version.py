@@ -1,7 +1,5 @@
 """The Pacemaker version, feature set, and latest schema of each dialect."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Dialect, Element
 from hasim.core.properties import DC_BUILDS
 from hasim.simulator.stack.daemons.cibstore import FEATURE_SETS, SCHEMAS

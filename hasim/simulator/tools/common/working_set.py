@@ -1,7 +1,5 @@
 """Unpack a CIB into a `WorkingSet` in the same way as the Pacemaker release of a tool's dialect."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Dialect

@@ -1,7 +1,5 @@
 """The XML document that the tools print with `--output-as=xml`."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """corosync-cfgtool: the state of the local Corosync's links."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.process import TERM, kill
 from hasim.simulator.linux.programs.context import ProgramContext

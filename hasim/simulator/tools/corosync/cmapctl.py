@@ -1,7 +1,5 @@
 """corosync-cmapctl: the keys of a running Corosync's configuration map (cmap), with settings and runtime state."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

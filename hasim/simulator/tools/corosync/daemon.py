@@ -1,7 +1,5 @@
 """The options of corosync that do not start the daemon, which is started by systemd."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import program

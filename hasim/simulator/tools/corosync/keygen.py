@@ -1,7 +1,5 @@
 """corosync-keygen: create the key that Corosync uses to authenticate and encrypt messages."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from hasim.simulator.linux.programs.context import ProgramContext

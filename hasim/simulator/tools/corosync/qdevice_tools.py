@@ -1,7 +1,5 @@
 """The status and certificate tools of corosync-qdevice and corosync-qnetd."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from getopt import GetoptError, getopt
 

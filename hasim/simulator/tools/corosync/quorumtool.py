@@ -1,7 +1,5 @@
 """corosync-quorumtool: show the votes and quorum state of the local Corosync."""
 
-from __future__ import annotations
-
 from getopt import GetoptError, getopt
 
 from hasim.core.cib import Dialect, Unsupported, is_number

@@ -1,7 +1,5 @@
 """Arguments that several crm commands share: node and resource names, attribute actions and simulation options."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """``crm cluster crash_test``: injects a fault and reports how the cluster reacts."""
 
-from __future__ import annotations
-
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true

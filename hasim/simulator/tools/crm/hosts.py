@@ -1,7 +1,5 @@
 """Run commands and access files on the local node, or on other nodes through ssh."""
 
-from __future__ import annotations
-
 import shlex
 from contextlib import suppress
 from dataclasses import dataclass

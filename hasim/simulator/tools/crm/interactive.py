@@ -1,7 +1,5 @@
 """The read-eval-print loop of crm on a terminal."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Registration of `crm` and its bootstrap scripts as programs."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from hasim.simulator.linux.packages.executables import BOOTSTRAP_SCRIPTS

@@ -1,7 +1,5 @@
 """Console output and column layout for crm. Errors go to standard error, as do all messages in dialect 1.1."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from hasim.simulator.linux.programs.context import ProgramContext

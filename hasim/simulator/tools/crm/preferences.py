@@ -1,7 +1,5 @@
 """The preferences of crm (`crm options`): their names, defaults, possible values and current values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 

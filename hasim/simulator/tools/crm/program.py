@@ -1,7 +1,5 @@
 """Parse the `crm` command line and run the commands that it specifies."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Dialect, Unsupported
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.shell.tty import TerminalWait

@@ -1,7 +1,5 @@
 """The top level of crm with its commands, and the tree of all levels."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.data import load_toml

@@ -1,7 +1,5 @@
 """The crm shell: the current level, the draft configuration, and command dispatch."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import replace
 

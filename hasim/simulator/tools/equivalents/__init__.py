@@ -1,7 +1,5 @@
 """Translate configuration changes and runtime commands into equivalent crm, pcs and low-level commands."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import Cib, Dialect

@@ -3,8 +3,6 @@
 Each change can be applied to a CIB, so that the effect of its commands is known in advance.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 

@@ -1,7 +1,5 @@
 """The base class that translates configuration changes into commands."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 

@@ -12,8 +12,6 @@ Different tools write different XML for the same change, so the following are ig
   Started means not promoted).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

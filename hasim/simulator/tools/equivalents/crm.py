@@ -1,7 +1,5 @@
 """Translate changes into `crm resource`, `crm node`, and `crm configure` commands."""
 
-from __future__ import annotations
-
 from collections.abc import Set
 
 from hasim.core.cib import Element

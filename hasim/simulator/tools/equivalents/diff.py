@@ -5,8 +5,6 @@ constraints and similar objects, nodes and resources, and finally new constraint
 If the result is not equivalent to the target, the whole section is replaced instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

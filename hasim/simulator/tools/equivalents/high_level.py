@@ -1,7 +1,5 @@
 """The base class of the crm and pcs generators, with their fallback to the low-level tools."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The three command languages, and a command line in one of them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Translate changes into crm_resource, crm_attribute, crm_standby, and cibadmin commands."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element, write_xml_line
 from hasim.core.cib.edits.nvpairs import find_pairs
 from hasim.core.moves import build_ban, build_preference

@@ -1,7 +1,5 @@
 """Translate changes into pcs commands."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.simulator.tools.crm.language.agents import get_resource_agent
 from hasim.simulator.tools.crm.language.properties import PROPERTIES

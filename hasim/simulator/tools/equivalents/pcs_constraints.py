@@ -1,7 +1,5 @@
 """Translate constraints into `pcs constraint` arguments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.core.cib import Cib, Element

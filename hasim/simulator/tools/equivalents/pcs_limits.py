@@ -1,7 +1,5 @@
 """Adapt the pcs commands of the verb table to a CIB, in which pcs may refuse them or change more than intended."""
 
-from __future__ import annotations
-
 import shlex
 
 from hasim.core.cib import Cib, Element

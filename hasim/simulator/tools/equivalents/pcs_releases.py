@@ -1,7 +1,5 @@
 """Convert generated pcs commands from 0.11 syntax to the syntax of a dialect's pcs release."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Dialect

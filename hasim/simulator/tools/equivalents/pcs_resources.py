@@ -1,7 +1,5 @@
 """Translate resources into the pcs commands that create them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.core.cib import Element

@@ -4,8 +4,6 @@
 of how its options are spelled.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

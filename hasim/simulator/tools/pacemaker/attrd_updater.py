@@ -1,7 +1,5 @@
 """`attrd_updater`: sets, deletes and queries transient node attributes through the attribute daemon."""
 
-from __future__ import annotations
-
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.duration import parse_duration
 from hasim.simulator.linux.programs.context import ProgramContext

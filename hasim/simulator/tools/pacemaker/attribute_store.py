@@ -1,7 +1,5 @@
 """Reading and writing attributes in the CIB, for crm_attribute and similar tools."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

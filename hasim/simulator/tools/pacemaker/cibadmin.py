@@ -1,7 +1,5 @@
 """`cibadmin`: queries and edits the CIB as XML."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Cib, CibError, Element, parse_xml, write_xml

@@ -1,7 +1,5 @@
 """`crm_attribute`: queries, sets and deletes cluster options, node attributes and defaults."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`crm_error`: explains error numbers of Pacemaker's functions and tools."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.programs.context import ProgramContext

@@ -1,7 +1,5 @@
 """`crm_failcount`: shows and deletes the fail count of a resource on a node."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import INFINITY, Cib

@@ -1,7 +1,5 @@
 """`crm_master`: shows, sets, and deletes promotion scores. It is the legacy form of `crm_attribute -p`."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program
 from hasim.simulator.tools.common.options import ParsedArgs

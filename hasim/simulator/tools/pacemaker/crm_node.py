@@ -1,7 +1,5 @@
 """`crm_node`: shows the nodes that Corosync knows, and removes nodes."""
 
-from __future__ import annotations
-
 from hasim.core.cib.cluster_connection import ClusterMember, NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.options import ParsedArgs

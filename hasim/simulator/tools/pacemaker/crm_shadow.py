@@ -4,8 +4,6 @@ Each copy is a file. While the variable CIB_shadow names one, the tools work on 
 starts a new shell with this variable unless -b is given; here it always prints how to set the variable, as with -b.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, write_xml
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.edits.patchset import create_patchset

@@ -1,7 +1,5 @@
 """`crm_standby`: queries, sets, and clears the standby state of a node."""
 
-from __future__ import annotations
-
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.linux.programs.registry import run_program

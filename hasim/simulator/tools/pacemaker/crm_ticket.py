@@ -1,7 +1,5 @@
 """`crm_ticket`: shows and changes the tickets of a site."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element, write_xml
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.scheduler.model import Ticket

@@ -4,8 +4,6 @@ Nothing is printed for a valid configuration. -V shows errors, and -VV also show
 warnings about node state are those for nodes that will be fenced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib import Cib, CibError, Dialect, parse_xml

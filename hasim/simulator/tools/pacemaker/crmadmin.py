@@ -1,7 +1,5 @@
 """`crmadmin`: shows the DC, the state of a controller, and the node list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib.cluster_connection import NotConnectedError

@@ -1,7 +1,5 @@
 """Fencing operations as text and XML, for crm_mon and stonith_admin."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ messages give the element's line number in the text that crm passes to crm_verif
 element of the section, which the checker reports as extra content.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
 

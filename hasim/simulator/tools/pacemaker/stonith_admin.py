@@ -1,7 +1,5 @@
 """`stonith_admin`: shows fence devices and the fencing history, and fences nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import datetime
 

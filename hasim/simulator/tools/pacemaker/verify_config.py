@@ -4,8 +4,6 @@ The output matches ``crm_verify -VV`` in Pacemaker 2.1.5, with a different forma
 that the configuration is invalid.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

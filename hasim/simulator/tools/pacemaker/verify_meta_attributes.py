@@ -4,8 +4,6 @@ Each resource's effective meta-attributes are checked, including values inherite
 the defaults. A clone is checked once, and its members are checked once per instance.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

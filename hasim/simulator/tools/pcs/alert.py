@@ -1,7 +1,5 @@
 """`pcs alert`: alert agents, which Pacemaker runs on cluster events."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import find_element, set_values_in_first_set

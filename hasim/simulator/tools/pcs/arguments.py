@@ -1,7 +1,5 @@
 """Parse `name=value` arguments and the keywords that group them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from hasim.simulator.tools.pcs.errors import PcsUsageError

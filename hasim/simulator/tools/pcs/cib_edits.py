@@ -3,8 +3,6 @@
 pcs never deletes a set, even an empty one, because ACLs may allow a user to write values but not to create sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from hasim.core.cib import Cib, Element

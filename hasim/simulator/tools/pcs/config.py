@@ -1,7 +1,5 @@
 """`pcs config`: prints the whole configuration."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.alert import format_alerts
 from hasim.simulator.tools.pcs.cluster.corosync_conf import get_cluster_name, load_corosync_conf

@@ -1,7 +1,5 @@
 """Format resources, bundles, and attribute sets for `pcs ... config`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from hasim.core.cib import Element

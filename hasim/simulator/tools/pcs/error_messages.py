@@ -1,7 +1,5 @@
 """Error messages that several commands share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from hasim.simulator.tools.pcs.invocation import format_quoted_list

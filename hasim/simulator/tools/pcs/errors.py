@@ -1,7 +1,5 @@
 """The exceptions that terminate a pcs command."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.program_notes import Refusal
 
 CANNOT_CONTINUE = "Errors have occurred, therefore pcs is unable to continue"

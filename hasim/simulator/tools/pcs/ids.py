@@ -1,7 +1,5 @@
 """Allocation and validation of CIB ids as in pcs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """The state of a pcs invocation, including its options, CIB access, output, and error reporting."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar

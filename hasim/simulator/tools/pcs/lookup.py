@@ -1,7 +1,5 @@
 """Find resources and their containers in a configuration, and describe missing elements as pcs does."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from hasim.core.cib import Cib, Element

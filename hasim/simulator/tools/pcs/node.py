@@ -1,7 +1,5 @@
 """`pcs node`: standby, maintenance, attributes and utilization of nodes."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import set_values, set_values_in_first_set

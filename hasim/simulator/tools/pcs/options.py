@@ -1,7 +1,5 @@
 """The pcs options. They may appear anywhere on the command line, and each command declares which it accepts."""
 
-from __future__ import annotations
-
 import getopt
 from collections.abc import Sequence
 from dataclasses import replace

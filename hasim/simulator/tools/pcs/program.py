@@ -1,7 +1,5 @@
 """The `pcs` entry point, which parses the options and dispatches the command."""
 
-from __future__ import annotations
-
 import getopt
 from dataclasses import replace
 from itertools import dropwhile

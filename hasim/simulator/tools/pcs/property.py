@@ -1,7 +1,5 @@
 """`pcs property`: shows and sets cluster properties."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

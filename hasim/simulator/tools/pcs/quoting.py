@@ -1,7 +1,5 @@
 """Quote values in pcs output where necessary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

@@ -1,7 +1,5 @@
 """Find and remove references to a resource in constraints, resource sets, tags, and fencing levels."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.cib_edits import replace_child
 from hasim.simulator.tools.pcs.invocation import Invocation

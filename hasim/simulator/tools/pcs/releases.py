@@ -1,7 +1,5 @@
 """The simulated pcs releases, and the command spellings that each one lacks."""
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum
 from functools import cache

@@ -1,7 +1,5 @@
 """Convert between the role names Promoted and Unpromoted and the legacy Master and Slave (schemas before 3.7)."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Cib

@@ -4,8 +4,6 @@ A rule consists of expressions joined by ``and``, ``or`` and parentheses. pcs re
 constraints and of defaults with different grammars and reports different errors, so each has a subclass of the parser.
 """
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Simulate the cluster's response to a configuration by running crm_simulate on this node."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from hasim.core.cib import Cib, Element, parse_xml

@@ -1,7 +1,5 @@
 """`pcs tag`: tags, which are names for sets of resources."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated, register_unsupported

@@ -1,7 +1,5 @@
 """The live cluster connection and program context for tools that run on a simulated node."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib.cluster_connection import ClusterMember, NotConnectedError, PacemakerdStatus

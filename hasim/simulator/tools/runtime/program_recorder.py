@@ -3,8 +3,6 @@
 Whatever changes between two events was done by the running program. What an event changes was not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The record of a program that a command line ran. It is derived from the inputs, and is never saved."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import cached_property
 

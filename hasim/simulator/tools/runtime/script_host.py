@@ -5,8 +5,6 @@ is therefore abandoned and later run again from its start. A journal of its effe
 already happened: it receives the recorded results until it reaches the point where the first run ended.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -3,8 +3,6 @@
 The shell interpreter itself is `hasim.simulator.linux.shell`; this module gives it a machine with the cluster's tools.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress

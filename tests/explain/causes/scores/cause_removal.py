@@ -3,8 +3,6 @@
 Only terms that stem from a constraint, option, attribute or history entry can be removed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

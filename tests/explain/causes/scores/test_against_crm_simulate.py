@@ -4,8 +4,6 @@ This holds as long as the other resources named in the breakdown do not move and
 effect. Otherwise, the new breakdown must match the real score.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Tests for score breakdowns."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for comparing a resource's scores across nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

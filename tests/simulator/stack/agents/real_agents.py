@@ -4,8 +4,6 @@ A real agent runs in its own network, mount, process, and host name namespaces, 
 real agents come from Debian's resource-agents and pacemaker-resource-agents packages.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

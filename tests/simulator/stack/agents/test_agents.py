@@ -1,7 +1,5 @@
 """Tests for the start, monitor, and stop actions of resource agents."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Cluster, Session

@@ -1,7 +1,5 @@
 """Tests for the example agent in docs/how-to/extend.md."""
 
-from __future__ import annotations
-
 import re
 from importlib import import_module
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compare the simulated agents with the real agents on this machine, whose text is never copied into hasim."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import xml.etree.ElementTree as ElementTree

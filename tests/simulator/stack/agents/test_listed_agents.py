@@ -1,7 +1,5 @@
 """Tests that every listed agent is installed and runs as a model or a stub."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

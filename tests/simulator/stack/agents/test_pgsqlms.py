@@ -1,7 +1,5 @@
 """Tests for the pgsqlms agent's promotion scores and its handling of crashed servers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that stub agents, like real ones, depend on the volumes and mounts that other resources provide."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.importers import parse_config

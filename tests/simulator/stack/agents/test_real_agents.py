@@ -1,7 +1,5 @@
 """Tests that simulated agents return the same exit statuses and exit reasons as the real agents."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulator.stack.agents.real_agents import CASES, MISTAKES, ROOT, Case, run_real_agent, run_simulated_agent

@@ -1,7 +1,5 @@
 """Tests for OCF shell script agents. See `tests/data/script-sessions` for recordings from real nodes."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

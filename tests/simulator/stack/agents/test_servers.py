@@ -1,7 +1,5 @@
 """Tests for nginx, HAProxy, MariaDB, and other servers, started manually, by systemd, or by the cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

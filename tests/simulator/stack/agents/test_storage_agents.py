@@ -1,7 +1,5 @@
 """Tests for the file system, DRBD, and PostgreSQL agents under partitions and crashes."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests that the tools and the cluster report the results of an agent's parameter checks."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

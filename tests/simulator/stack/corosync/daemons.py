@@ -1,7 +1,5 @@
 """Helpers that build Corosync states with given quorum options and members."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Dialect
 from hasim.simulator.stack.corosync.conf import read_conf
 from hasim.simulator.stack.corosync.votequorum import recalculate_quorum

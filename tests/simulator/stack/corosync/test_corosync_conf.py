@@ -1,7 +1,5 @@
 """Tests for parsing and validating corosync.conf."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.core.cib import Dialect

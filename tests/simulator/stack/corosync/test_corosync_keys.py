@@ -1,7 +1,5 @@
 """Tests that each known corosync.conf key is applied, ignored, or rejected as unsupported."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for redundant Corosync links."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

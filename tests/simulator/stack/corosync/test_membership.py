@@ -1,7 +1,5 @@
 """Tests for membership, quorum, and DC election after node and link failures, with measured timings."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -1,7 +1,5 @@
 """Tests for quorum device voting and failure, based on observations of two and four real nodes."""
 
-from __future__ import annotations
-
 from functools import cache
 from random import Random
 

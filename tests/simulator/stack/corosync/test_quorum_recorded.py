@@ -1,7 +1,5 @@
 """Tests that vote counts match recordings of three and four real nodes (Corosync 3.1.7)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for votequorum options, based on observations of three real nodes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -6,8 +6,6 @@ For each session, ``NAME.warnings.txt`` contains the distinct warnings and error
 from the setup, and messages that depend on a race between exiting or restarting daemons, are omitted.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

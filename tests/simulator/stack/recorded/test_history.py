@@ -1,7 +1,5 @@
 """Tests that the simulated CIB status section matches a real cluster's, except for times and call IDs."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that daemon logs contain the recorded lines, ignoring numbers and times."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Tests for behavior observed on real nodes (Pacemaker 2.1.5, Corosync 3.1.7, crmsh 4.4.1, resource-agents 4.12)."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.session import Session

@@ -5,8 +5,6 @@ resource locations and roles, fail counts, and failed actions. DC election is no
 sessions that depend on it were either repeated until node1 won or omitted.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

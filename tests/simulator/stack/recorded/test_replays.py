@@ -3,8 +3,6 @@
 The sessions are random, derived from predicted outages, or handwritten (remote nodes and settings).
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that simulated operations match recorded timelines in order and approximate duration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from datetime import datetime

@@ -4,8 +4,6 @@ The tests run a small sample. ``python -m tests.simulator.tools.crm.command_fuzz
 number of cases on the recorded CIBs and reports the differences.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import re

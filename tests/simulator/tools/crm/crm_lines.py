@@ -5,8 +5,6 @@ A line that starts with ``<`` is an interactive session whose parts are entered 
 the real program is inconsistent, or behaves differently on a file, are excluded and listed in `EXCLUDED_CASES`.
 """
 
-from __future__ import annotations
-
 EXCLUDED_CASES = {
     "cib commit of a changed shadow": "says that it is committed, and leaves the file of CIB_file as it was",
     "cib new without a name": "makes up a name by chance",

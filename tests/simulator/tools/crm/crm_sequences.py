@@ -1,7 +1,5 @@
 """Sequences of crm commands on one CIB, for the comparison with the real program."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Generate random valid and invalid statements for differential testing of crm."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

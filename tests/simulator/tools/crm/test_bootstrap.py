@@ -1,7 +1,5 @@
 """Tests for ``crm cluster init``, ``join``, ``remove``, ``crash_test``, and csync2 on bare servers."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

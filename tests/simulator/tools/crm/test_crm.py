@@ -1,7 +1,5 @@
 """Tests for the output of crm in each dialect and the atomicity of its commands."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the real and the simulated crm produce the same CIB, output, and exit status."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator

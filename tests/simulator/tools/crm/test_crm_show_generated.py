@@ -1,7 +1,5 @@
 """Tests that `crm configure show` matches the real crm on CIBs generated from Pacemaker's schemas."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -3,8 +3,6 @@
 `mutate_cib(text, seed)` applies up to eight changes, each of which keeps the CIB valid.
 """
 
-from __future__ import annotations
-
 from tests.simulator.tools.pacemaker import cib_changes_configuration as configuration
 from tests.simulator.tools.pacemaker import cib_changes_status as status
 from tests.simulator.tools.pacemaker.cib_draft import MutableCib

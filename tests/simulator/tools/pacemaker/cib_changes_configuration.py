@@ -1,7 +1,5 @@
 """Random configuration changes: values, containers, names, constraints and uncommon sections."""
 
-from __future__ import annotations
-
 import copy
 import re
 import xml.etree.ElementTree as ET

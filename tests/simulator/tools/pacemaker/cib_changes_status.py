@@ -1,7 +1,5 @@
 """Random changes of the status section: node states, operation histories and fail counts."""
 
-from __future__ import annotations
-
 import copy
 import xml.etree.ElementTree as ET
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A mutable CIB for random changes, with accessors and id allocation."""
 
-from __future__ import annotations
-
 import random
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence

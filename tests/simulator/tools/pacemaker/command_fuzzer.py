@@ -1,7 +1,5 @@
 """Generate random valid and invalid command lines for the low-level tools."""
 
-from __future__ import annotations
-
 from random import Random
 
 __all__ = ["draw"]

@@ -1,7 +1,5 @@
 """Small clusters and random configuration changes for testing equivalent commands."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

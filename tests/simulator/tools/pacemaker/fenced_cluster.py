@@ -1,7 +1,5 @@
 """Helpers that create a cluster with a fence device."""
 
-from __future__ import annotations
-
 from hasim.session import Session
 
 CONF = """\

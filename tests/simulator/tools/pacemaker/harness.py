@@ -1,7 +1,5 @@
 """Run the simulated and the real low-level tools on small CIBs."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from dataclasses import dataclass

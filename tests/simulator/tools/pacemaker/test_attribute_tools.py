@@ -1,7 +1,5 @@
 """Tests for crm_attribute, crm_standby, crm_failcount, and daemon queries."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for node tags, reading a CIB from standard input, and simulating on a shadow CIB."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for cibadmin and its XPath subset."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the output of the Corosync tools matches recordings of the real tools."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for crm_resource on a CIB file and on a live cluster."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests for running agents directly with crm_resource --validate and --force-*."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests for the diagnostics and exit statuses of crm_verify."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests that the XML output of the tools conforms to Pacemaker's API schema."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Tests for stonith_admin and the fencing sections of crm_mon, based on output from a real cluster."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim.session import Session

@@ -1,7 +1,5 @@
 """Tests that the real and the simulated low-level tools behave identically on the same CIB file."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections import Counter

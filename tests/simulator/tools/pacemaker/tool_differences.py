@@ -3,8 +3,6 @@
 Each difference is a named rule. Matching commands still run, but the parts that the rule excludes are not compared.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

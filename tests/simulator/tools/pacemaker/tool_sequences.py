@@ -3,8 +3,6 @@
 Each line of `tool_sequences.txt` is a sequence of semicolon-separated commands to compare with the real tools.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 CIB = """\

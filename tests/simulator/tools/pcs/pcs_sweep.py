@@ -5,8 +5,6 @@ printed. A sequence is skipped if the real program cannot run it (because of an 
 hasim reports it as unsupported.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from difflib import unified_diff

@@ -1,7 +1,5 @@
 """Tests for pcs commands that need simulated nodes rather than a CIB file."""
 
-from __future__ import annotations
-
 import pytest
 
 from hasim import Session

@@ -4,8 +4,6 @@ Help text is excluded, because hasim words it differently. Both programs run wit
 contains a corosync.conf.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

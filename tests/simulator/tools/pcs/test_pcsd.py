@@ -1,7 +1,5 @@
 """Tests for pcsd authentication and quorum devices on clusters built from bare servers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

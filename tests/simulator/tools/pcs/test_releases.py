@@ -3,8 +3,6 @@
 The expected output for 0.12 comes from pcs 0.12.0. For 0.9, it follows published sessions on CentOS 7.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from textwrap import dedent
 

@@ -1,7 +1,5 @@
 """Compare the real and the simulated crm_mon on a CIB file, with various option sets."""
 
-from __future__ import annotations
-
 import difflib
 import re
 import shlex

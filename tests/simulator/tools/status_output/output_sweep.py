@@ -4,8 +4,6 @@
 ``--drawn COUNT`` it uses the clusters of `tests.support.cib_strategies` instead.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import tempfile

@@ -1,7 +1,5 @@
 """Tests that crm_mon output matches recordings of the real tool and the article."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that the real and the simulated crm_mon print the same output for all option sets."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests for the options, output formats, files, and exit statuses of ``crm_simulate``."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

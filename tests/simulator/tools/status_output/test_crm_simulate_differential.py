@@ -4,8 +4,6 @@ The comparison covers the exit status, the resulting CIB, and the transition gra
 and inputs). Text output and scores are excluded, because hasim follows a later release.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess

@@ -1,7 +1,5 @@
 """The ``apt``, ``apt-get``, ``apt-cache`` and ``dpkg`` commands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib import Unsupported

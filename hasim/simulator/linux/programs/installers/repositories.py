@@ -1,7 +1,5 @@
 """Commands and downloads that set up package repositories. They have no effect, because there is only one catalog."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.packages.manager import RPM_MARK

@@ -1,7 +1,5 @@
 """The ``rpm`` command, which queries, installs and removes packages."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import normalize_path
 from hasim.simulator.linux.packages import manager

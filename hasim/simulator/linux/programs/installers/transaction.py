@@ -1,7 +1,5 @@
 """Logic shared by all package managers for selecting packages, confirming, and applying a transaction."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The ``yum`` and ``dnf`` commands. ``yum`` prints dnf's messages if the OS profile's installer is dnf."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 

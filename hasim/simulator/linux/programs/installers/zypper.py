@@ -1,7 +1,5 @@
 """The ``zypper`` package manager."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib import Unsupported

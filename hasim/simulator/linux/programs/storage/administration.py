@@ -1,7 +1,5 @@
 """Storage setup commands: lvmconfig, lvmconf, iscsiadm, dlm_tool, and commands without a simulated effect."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import UnixProgram, command, getopt

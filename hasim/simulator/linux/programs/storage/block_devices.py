@@ -1,7 +1,5 @@
 """Programs that list block devices and mounts: lsblk, blkid, df, findmnt and mountpoint."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

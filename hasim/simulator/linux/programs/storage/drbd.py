@@ -3,8 +3,6 @@
 Resynchronization is instantaneous. The messages follow drbd-utils 9.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Unsupported

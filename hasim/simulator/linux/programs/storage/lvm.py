@@ -3,8 +3,6 @@
 The messages follow LVM 2.03.16.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 

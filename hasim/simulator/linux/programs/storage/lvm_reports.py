@@ -1,7 +1,5 @@
 """LVM reports (pvs, vgs, lvs, and the display and scan commands) in the format of LVM 2.03.16."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The ``exportfs`` and ``showmount`` commands, which manage and list NFS exports."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.network.reachability import find_machine, passes_firewalls, resolve
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command, getopt

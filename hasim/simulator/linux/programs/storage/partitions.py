@@ -1,7 +1,5 @@
 """Partitioning with parted, fdisk and related programs. Partitions are primary and aligned to 1 MiB."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The Apache control commands: ``httpd``, ``apachectl``, and Debian's ``a2enmod`` family."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.packages.apache_packages import ROOT
 from hasim.simulator.linux.packages.distributions import get_package_name
 from hasim.simulator.linux.process import HUP, SIGNALS, TERM, WINCH, kill

@@ -1,7 +1,5 @@
 """The ``firewall-cmd`` client for firewalld."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Unsupported

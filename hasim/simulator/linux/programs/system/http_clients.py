@@ -1,7 +1,5 @@
 """The ``curl`` and ``wget`` HTTP clients."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.network.reachability import ConnectFailure, http_get, reject_internet_host, resolve

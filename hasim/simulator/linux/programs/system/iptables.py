@@ -1,7 +1,5 @@
 """Firewall commands: iptables, iptables-save, iptables-restore, netfilter-persistent, nft and ufw."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

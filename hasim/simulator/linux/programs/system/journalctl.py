@@ -1,7 +1,5 @@
 """The ``journalctl`` command, which prints a machine's journal, optionally filtered by boot, unit, time or content."""
 
-from __future__ import annotations
-
 import re
 from hashlib import md5
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The ``last`` command, which lists a machine's boots and shutdowns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

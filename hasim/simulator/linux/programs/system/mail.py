@@ -1,7 +1,5 @@
 """The ``mail`` command, which delivers messages to a local spool file."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -1,7 +1,5 @@
 """Kernel module commands: modprobe, lsmod, rmmod and wdctl."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.kernel_modules import (
     KNOWN,
     WATCHDOG,

@@ -1,7 +1,5 @@
 """MariaDB and MySQL commands. Connections are simulated, but tables and accounts are not."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The ``ip``, ``ifconfig``, ``netplan`` and ``ping`` network commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from ipaddress import ip_network

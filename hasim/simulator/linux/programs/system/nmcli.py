@@ -4,8 +4,6 @@ Deactivating a connection removes all addresses from its interface, including th
 Activating it restores only the interface's permanent addresses.
 """
 
-from __future__ import annotations
-
 from hashlib import md5
 
 from hasim.core.cib import Unsupported

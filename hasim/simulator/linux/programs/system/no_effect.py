@@ -1,7 +1,5 @@
 """Administration programs that do not affect a simulated cluster. Each prints a notice and succeeds."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """PostgreSQL programs: initdb, pg_basebackup, pg_ctl, pg_controldata and a minimal psql."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

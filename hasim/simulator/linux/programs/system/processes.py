@@ -1,7 +1,5 @@
 """Process commands: ps, pidof, pgrep, pkill, kill and killall."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The ``nginx`` and ``haproxy`` commands, which check a configuration and start or signal their server."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.process import HUP, SIGNALS, TERM, kill
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command, getopt, resolve_operand

@@ -1,7 +1,5 @@
 """SELinux mode commands: getenforce, setenforce and sestatus."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.machine import SELinuxMode
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command

@@ -1,7 +1,5 @@
 """The SysV front ends of systemctl: service, chkconfig and update-rc.d."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command

@@ -1,7 +1,5 @@
 """Socket commands: ss, netstat, lsof and ``nc -z``. Only listening sockets are simulated."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

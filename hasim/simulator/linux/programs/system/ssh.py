@@ -1,7 +1,5 @@
 """The ``ssh``, ``scp`` and ``rsync`` commands. No passwords are needed, as if root's keys were on every machine."""
 
-from __future__ import annotations
-
 import errno
 import re
 

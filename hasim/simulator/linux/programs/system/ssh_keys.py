@@ -1,7 +1,5 @@
 """SSH key commands: ssh-keygen, ssh-copy-id and sshpass. Keys are placeholders that only a hypervisor checks."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from hashlib import sha256
 

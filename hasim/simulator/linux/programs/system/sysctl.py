@@ -1,7 +1,5 @@
 """The ``sysctl`` command, which reads and sets kernel parameters."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux import kernel_parameters as kernel
 from hasim.simulator.linux.programs.machine_context import MachineContext

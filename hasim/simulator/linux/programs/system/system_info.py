@@ -1,7 +1,5 @@
 """System information commands such as date, hostname, uname and uptime, and the ``logger`` command."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Dialect, Unsupported

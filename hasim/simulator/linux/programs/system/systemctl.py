@@ -1,7 +1,5 @@
 """The ``systemctl`` command and its shortcuts ``reboot``, ``poweroff``, ``halt`` and ``shutdown``."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Parser for times as systemd accepts them: ``09:30``, ``2026-11-23 09:30:10``, ``yesterday``, ``-5min``."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime, timedelta
 

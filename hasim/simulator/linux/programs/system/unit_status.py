@@ -1,7 +1,5 @@
 """The output of ``systemctl status`` for one unit, in the format of the installed systemd version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.simulator.linux.machine import UnitState

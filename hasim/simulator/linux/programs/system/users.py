@@ -3,8 +3,6 @@
 File permissions are not enforced, so a command that is run as another user only sees a different name and home.
 """
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.accounts import GROUP, PASSWD, SHADOW, read_table, with_entry, with_password
 from hasim.simulator.linux.network.hosts_file import find_host_entry

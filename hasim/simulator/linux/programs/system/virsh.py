@@ -1,7 +1,5 @@
 """The ``virsh`` command, which manages the virtual machines of a host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """The ``awk`` command, which applies a program's rules to each input record."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.programs.machine_context import MachineContext

@@ -1,7 +1,5 @@
 """A recursive-descent parser that compiles awk expressions to functions of the runtime state."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The implementation of awk's expressions and statements, as functions of the state of the running program."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.simulator.linux.programs.text.awk_runtime import AwkRuntime, LoopExit, substitute

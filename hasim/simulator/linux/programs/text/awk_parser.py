@@ -1,7 +1,5 @@
 """A parser that compiles awk rules and statements to functions of the runtime state."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.simulator.linux.programs.text import awk_operations as forms

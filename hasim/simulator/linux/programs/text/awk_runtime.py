@@ -1,7 +1,5 @@
 """The runtime state of an awk program (record, fields, variables, and arrays) and its built-in functions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The awk tokenizer. A slash starts a regular expression wherever an operator is not allowed."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """awk values, which are numbers, strings, or input strings that are treated as numbers if they look numeric."""
 
-from __future__ import annotations
-
 import math
 import re
 

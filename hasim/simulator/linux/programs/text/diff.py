@@ -1,7 +1,5 @@
 """The ``diff`` and ``cmp`` commands, which compare files."""
 
-from __future__ import annotations
-
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import (
     CommandUsageError,

@@ -1,7 +1,5 @@
 """Text filters: cat, head, tail, wc, sort, uniq, tr, cut, tee, tac, nl, less and more."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

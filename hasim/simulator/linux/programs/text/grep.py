@@ -1,7 +1,5 @@
 """The ``grep``, ``egrep`` and ``fgrep`` commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The ``sed`` stream editor."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Unsupported

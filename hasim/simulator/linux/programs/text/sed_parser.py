@@ -1,7 +1,5 @@
 """Parser for sed scripts: addresses and commands."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

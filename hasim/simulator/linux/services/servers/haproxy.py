@@ -4,8 +4,6 @@ Keywords that are not read here are accepted without a check. Of the ACLs, only 
 ``hdr(host)`` can match.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

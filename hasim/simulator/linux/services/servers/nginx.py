@@ -3,8 +3,6 @@
 Directives that are not read here are accepted without a check. Regular expression locations are ignored.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

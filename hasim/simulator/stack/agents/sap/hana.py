@@ -1,7 +1,5 @@
 """The SAPHana and SAPHanaTopology agents: system replication between two sites, and takeover."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The SAPInstance and SAPStartSrv agents, for central services (ASCS), enqueue replication (ERS) and more."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import ClassVar

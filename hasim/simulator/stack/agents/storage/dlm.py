@@ -1,7 +1,5 @@
 """The controld and lvmlockd agents, which run the distributed lock manager and the LVM lock daemon."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib.value_parsing import is_true

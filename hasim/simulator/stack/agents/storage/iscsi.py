@@ -1,7 +1,5 @@
 """The iSCSITarget and iSCSILogicalUnit agents, which export devices over the network. Initiators are not simulated."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.simulator.linux.machine import Machine

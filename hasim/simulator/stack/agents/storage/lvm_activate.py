@@ -1,7 +1,5 @@
 """The LVM-activate agent, which activates a volume group exclusively or, with lvmlockd, on several nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.simulator.linux.machine import Machine

@@ -1,7 +1,5 @@
 """The LVM and clvm agents, which preceded LVM-activate and lvmlockd."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib.value_parsing import is_true

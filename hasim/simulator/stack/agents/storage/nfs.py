@@ -1,7 +1,5 @@
 """The nfsserver, exportfs, and nfsnotify agents, which fail over an NFS server with its exported file system."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import is_number

@@ -1,7 +1,5 @@
 """Create corosync.conf, and update its node list and quorum device."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from hasim.core.cib import Dialect

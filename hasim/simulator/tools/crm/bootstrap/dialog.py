@@ -1,7 +1,5 @@
 """The options, questions and progress messages of one bootstrap command."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib.cluster_connection import NotConnectedError

@@ -1,7 +1,5 @@
 """The ``crm cluster init`` command, which creates a one-node cluster or runs a single setup stage."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from functools import partial

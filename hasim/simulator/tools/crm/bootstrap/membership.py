@@ -1,7 +1,5 @@
 """The ``crm cluster join`` and ``remove`` commands, which add and remove nodes in a running cluster."""
 
-from __future__ import annotations
-
 import shlex
 
 from hasim.core.cib import Cib, Unsupported

@@ -1,7 +1,5 @@
 """The steps that ``crm cluster init`` and ``crm cluster join`` both perform on the local node."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.accounts import check_password, with_password
 from hasim.simulator.stack.corosync import conf

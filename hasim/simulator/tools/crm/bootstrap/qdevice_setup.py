@@ -1,7 +1,5 @@
 """The qdevice stage of the bootstrap, and the removal of a quorum device."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.network.firewall import describe_bypass
 from hasim.simulator.linux.network.reachability import find_machine, resolve

@@ -1,7 +1,5 @@
 """The SBD stage of the bootstrap, and the timeouts that crmsh derives from SBD and Corosync."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.i18n.notices import format_notice

@@ -1,7 +1,5 @@
 """``crm configure`` commands for the whole CIB: upgrade and simulation."""
 
-from __future__ import annotations
-
 from hasim.simulator.tools.crm.arguments import parse_simulation_options
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure.level import LEVEL

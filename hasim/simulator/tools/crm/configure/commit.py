@@ -1,7 +1,5 @@
 """Verify and commit the draft configuration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Commands of ``crm configure`` that change a part of an existing object."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.configure.level import LEVEL

@@ -1,7 +1,5 @@
 """The ``crm configure edit`` command."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """The ``crm configure`` level, whose commands create, show, change, and commit objects."""
 
-from __future__ import annotations
-
 from hasim.data import load_table
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.simulator.tools.crm.configure import selection

@@ -1,7 +1,5 @@
 """Setting meta-attributes of resources, such as target-role and is-managed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from hasim.core.cib import Element

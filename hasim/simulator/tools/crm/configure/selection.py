@@ -1,7 +1,5 @@
 """Select configuration objects by ID (with wildcards), ``type:``, ``tag:``, ``related:``, or ``changed``."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element
 from hasim.simulator.tools.crm.language import constraint_references
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib

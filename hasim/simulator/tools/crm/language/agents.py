@@ -1,7 +1,5 @@
 """The known resource agents, with their parameters and recommended timeouts and intervals."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

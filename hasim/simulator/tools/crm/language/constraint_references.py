@@ -1,7 +1,5 @@
 """Find, rename, and remove resource references in constraints, and resolve references to members and sets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Element

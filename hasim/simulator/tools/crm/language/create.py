@@ -1,7 +1,5 @@
 """Create and update objects in a draft."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

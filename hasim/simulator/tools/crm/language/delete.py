@@ -1,7 +1,5 @@
 """Delete and rename objects in a draft."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.simulator.tools.crm.language import constraint_references

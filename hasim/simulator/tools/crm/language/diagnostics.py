@@ -1,7 +1,5 @@
 """Diagnostics for statements and edits, which crm collects and prints later."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -4,8 +4,6 @@ A draft starts from a CIB, applies edits one by one, and holds the resulting CIB
 Objects that are not edited keep their XML unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from hasim.core.cib import Cib, Dialect, Element

@@ -1,7 +1,5 @@
 """Parse durations as crmsh does."""
 
-from __future__ import annotations
-
 import re
 
 _TIME = re.compile(r"\s*(\d+)\s*([a-zA-Z]+)?")

@@ -4,8 +4,6 @@ A changed element keeps its existing IDs. A new ID consists of the parent's ID, 
 interval. A number is appended if the ID is already in use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.core.cib import Element

@@ -1,7 +1,5 @@
 """Load statements or XML into a draft."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from hasim.core.cib import CibError, Element, parse_xml

@@ -1,7 +1,5 @@
 """Normalize elements for display, storage, and comparison, and serialize them as crm does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

@@ -1,7 +1,5 @@
 """An index of the configuration objects that crmsh statements can describe."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The kinds of objects in statements, their XML tags and order, and the fixed keywords."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import Element

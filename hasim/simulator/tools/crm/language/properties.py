@@ -1,7 +1,5 @@
 """The names and defaults of cluster properties, and the names of meta-attributes."""
 
-from __future__ import annotations
-
 from hasim.data import load_toml
 
 PROPERTIES: dict[str, str | None] = {name: value or None for name, value in load_toml("crmsh")["properties"].items()}

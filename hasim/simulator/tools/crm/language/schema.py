@@ -1,7 +1,5 @@
 """The differences between CIB schema versions that affect statements."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib.schema.enumerations import list_allowed_values, parse_schema_version

@@ -4,8 +4,6 @@ Every check returns 0 (no problem), 1 (warning), or 2 (error, which prevents the
 crmsh 4.4.1, and flags select the behavior of older releases.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 

@@ -1,7 +1,5 @@
 """The ``crm cib`` level, which manages shadow CIBs."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 

@@ -1,7 +1,5 @@
 """The ``crm cluster`` level, which bootstraps a cluster, controls its services, and runs commands on its nodes."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from hasim.core.cib.cluster_connection import NotConnectedError

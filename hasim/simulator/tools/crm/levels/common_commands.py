@@ -1,7 +1,5 @@
 """The commands that every level of crm has: help, ls, cd, up, quit."""
 
-from __future__ import annotations
-
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel, CrmCommand
 from hasim.simulator.tools.crm.shell import CrmShell, QuitShell
 

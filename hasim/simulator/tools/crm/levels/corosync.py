@@ -3,8 +3,6 @@
 The file is written in crm's layout, with tab indentation and an empty line after each section and before comments.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The ``crm maintenance`` level, which controls maintenance mode for the cluster or a resource."""
 
-from __future__ import annotations
-
 from hasim.simulator.tools.crm.command_tree import CommandLevel, Function
 from hasim.simulator.tools.crm.configure.commit import store
 from hasim.simulator.tools.crm.language.create import create

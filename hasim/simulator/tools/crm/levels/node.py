@@ -1,7 +1,5 @@
 """The ``crm node`` level, which manages standby, maintenance, fencing, removal, and attributes of nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """The ``crm options`` level, which manages crm's own preferences."""
 
-from __future__ import annotations
-
 from hasim.data import load_table
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel, Function
 from hasim.simulator.tools.crm.preferences import PACKAGE_DEFAULTS, PREFERENCES

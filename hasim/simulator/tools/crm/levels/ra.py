@@ -1,7 +1,5 @@
 """The ``crm ra`` level, which lists resource agents and shows their parameters."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.stack.agents import is_stub
 from hasim.simulator.stack.support.agent_notices import describe_stub

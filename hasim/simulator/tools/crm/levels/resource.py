@@ -1,7 +1,5 @@
 """The ``crm resource`` level, which starts, stops, moves, and cleans up resources and changes their attributes."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.failcount import format_name

@@ -1,7 +1,5 @@
 """The ``crm script`` and ``crm configure template`` levels, whose commands are recognized but not simulated."""
 
-from __future__ import annotations
-
 from hasim.simulator.tools.crm.command_tree import CommandLevel
 from hasim.simulator.tools.crm.shell import CrmShell
 

@@ -1,7 +1,5 @@
 """The text sections for failed, pending, and (with -m) successful fencing operations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase

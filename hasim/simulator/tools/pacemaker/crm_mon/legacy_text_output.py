@@ -1,7 +1,5 @@
 """The text output of crm_mon in Pacemaker 1.1 format."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.simulator.tools.pacemaker.crm_mon import status_report

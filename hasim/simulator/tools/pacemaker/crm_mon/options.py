@@ -1,7 +1,5 @@
 """The options of crm_mon, and the sections that they select."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from hasim.core.cib import Dialect, Unsupported

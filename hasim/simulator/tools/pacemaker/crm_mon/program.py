@@ -1,7 +1,5 @@
 """The `crm_mon` entry point."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Dialect, Element, write_xml

@@ -1,7 +1,5 @@
 """The data for one crm_mon report (`StatusReport`), and helpers shared by the output formats."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 

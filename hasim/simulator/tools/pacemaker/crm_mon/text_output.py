@@ -1,7 +1,5 @@
 """The text output of crm_mon for Pacemaker 2.1 and later, and the one-line status for monitoring systems (-s)."""
 
-from __future__ import annotations
-
 from hasim.core.scheduler.model import Node, WorkingSet
 from hasim.simulator.tools.pacemaker.crm_mon import status_report
 from hasim.simulator.tools.pacemaker.crm_mon.fencing_history import build_failed_fencing, build_fencing_history

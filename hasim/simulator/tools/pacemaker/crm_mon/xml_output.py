@@ -1,7 +1,5 @@
 """The XML output of crm_mon."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from hasim.core.cib import Element, HistoryEntry

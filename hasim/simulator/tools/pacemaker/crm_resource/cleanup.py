@@ -1,7 +1,5 @@
 """``crm_resource --cleanup``, ``--refresh``, and ``--fail``, which send daemon requests and wait for replies."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """``crm_resource --constraints``, which shows a resource's location and colocation constraints."""
 
-from __future__ import annotations
-
 from hasim.core.cib.score import format_score
 from hasim.core.scheduler.model import Colocation, Resource, Role
 from hasim.core.scheduler.unpack.colocation import unpack_colocation

@@ -1,7 +1,5 @@
 """State shared by the crm_resource commands: the parsed command line, the CIB and the working set."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """``crm_resource --move``, ``--ban``, and ``--clear``, which add and remove location constraints."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """The commands that get, set and delete parameters and meta-attributes, and delete resources."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.edits.nvpairs import NvpairMatch, delete_pair, find_pairs, set_pair
 from hasim.core.cib.schema.integrity import find_schema_violations

@@ -1,7 +1,5 @@
 """The `crm_resource` entry point, with its command table."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Cib, Dialect

@@ -1,7 +1,5 @@
 """The crm_resource commands that query resources and agents."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Element, HistoryEntry, Unsupported, write_xml

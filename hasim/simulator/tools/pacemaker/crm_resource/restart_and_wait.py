@@ -1,7 +1,5 @@
 """``crm_resource --restart`` and ``--wait``."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib.duration import parse_duration, read_duration

@@ -4,8 +4,6 @@ On a simulated node, the agent runs locally. With a CIB file, no agent can run, 
 reproduced and everything else is reported as not simulated.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 
 from hasim.core.cib import Unsupported

@@ -1,7 +1,5 @@
 """The transition graph as XML for the controller (``crm_simulate -G``) and as DOT text for Graphviz (``-D``)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from hasim.core.cib import Element, write_xml

@@ -1,7 +1,5 @@
 """The options of ``crm_simulate``."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from hasim.core.simulate.injection import Injections

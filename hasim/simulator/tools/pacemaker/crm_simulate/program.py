@@ -3,8 +3,6 @@
 The output matches Pacemaker 3.0 in every dialect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The text output of ``crm_simulate``: cluster status (as in Pacemaker 3.0), scores, utilization and executed steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The lists of negative location constraints and of tickets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 

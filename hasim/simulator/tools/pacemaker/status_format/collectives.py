@@ -1,7 +1,5 @@
 """The entries of collective resources: groups, clones and bundles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 

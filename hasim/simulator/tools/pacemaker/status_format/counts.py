@@ -1,7 +1,5 @@
 """Count the configured nodes and resources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

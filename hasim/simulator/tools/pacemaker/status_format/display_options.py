@@ -1,7 +1,5 @@
 """Options that control what the status output shows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import Dialect

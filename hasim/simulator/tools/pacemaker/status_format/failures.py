@@ -1,7 +1,5 @@
 """The list of failed resource actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import HistoryEntry

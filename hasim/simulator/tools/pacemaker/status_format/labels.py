@@ -1,7 +1,5 @@
 """Labels for agents, roles, exit statuses, execution statuses, and durations in each dialect."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Dialect, HistoryEntry
 from hasim.core.scheduler.model import Primitive, Role
 from hasim.simulator.stack.agents.ocf import find_result_text

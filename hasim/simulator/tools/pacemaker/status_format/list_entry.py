@@ -1,7 +1,5 @@
 """Lists as trees of lines (`ListEntry`), and their indentation in each dialect."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

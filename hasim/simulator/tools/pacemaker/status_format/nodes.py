@@ -1,7 +1,5 @@
 """The list of nodes with their states, and the list of node attributes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from hasim.core.cib import INFINITY

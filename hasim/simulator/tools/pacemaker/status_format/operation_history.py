@@ -1,7 +1,5 @@
 """The operation history by node and resource, and the list of fail counts ("Migration Summary")."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Element, HistoryEntry

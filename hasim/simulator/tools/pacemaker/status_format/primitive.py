@@ -1,7 +1,5 @@
 """Format primitives, either as one status line each or as counts in the brief list (-b)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

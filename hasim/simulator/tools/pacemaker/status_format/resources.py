@@ -1,7 +1,5 @@
 """Build the cluster-wide and per-node resource lists."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.scheduler.model import Node, Primitive, Resource, WorkingSet

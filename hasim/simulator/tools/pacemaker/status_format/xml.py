@@ -1,7 +1,5 @@
 """The XML elements of resources and nodes."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Element
 from hasim.core.scheduler import model
 from hasim.simulator.tools.common.xml_output import format_boolean

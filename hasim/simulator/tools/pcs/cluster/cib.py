@@ -1,7 +1,5 @@
 """`pcs cluster cib`, `cib-push`, and `cib-upgrade`, which export, import, and upgrade the CIB."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, CibError, Unsupported, parse_xml, write_xml
 from hasim.simulator.linux.shell.tty import TERMINAL_HINT, EditRequest
 from hasim.simulator.tools.pcs.command_registry import command

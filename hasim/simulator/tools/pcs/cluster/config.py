@@ -1,7 +1,5 @@
 """`pcs cluster config`: shows and changes Corosync's configuration file."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from hasim.simulator.stack.corosync.conf import ConfSection

@@ -1,7 +1,5 @@
 """Read, modify, and write corosync.conf in the layout that pcs uses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Validate the Corosync options given on the command line."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """`pcs cluster`: starts, stops, checks and destroys the cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

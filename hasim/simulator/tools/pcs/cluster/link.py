@@ -1,7 +1,5 @@
 """`pcs cluster link`: add, change and remove the links between nodes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`pcs cluster node`: adds nodes to the cluster and removes them."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """`pcs host`, `pcs pcsd`, and `pcs client`, which authenticate with the pcsd daemon on each host."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from hasim.core.cib import Unsupported

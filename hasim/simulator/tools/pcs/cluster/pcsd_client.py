@@ -4,8 +4,6 @@ A request needs a route to the host, an open port 2224/tcp, a running pcsd and a
 prebuilt scenarios do not run pcsd (`World.has_implicit_pcsd`), and treat every host reachable by ssh as authenticated.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterable, Mapping, Sequence

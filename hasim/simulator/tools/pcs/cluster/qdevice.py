@@ -1,7 +1,5 @@
 """`pcs qdevice`: manages corosync-qnetd on the host of a quorum device."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.linux.machine import Machine

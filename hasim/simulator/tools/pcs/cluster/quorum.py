@@ -1,7 +1,5 @@
 """`pcs quorum`: shows and changes the quorum options of Corosync."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.tools.corosync.quorumtool import NOT_QUORATE

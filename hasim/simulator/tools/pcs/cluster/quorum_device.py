@@ -1,7 +1,5 @@
 """`pcs quorum device`: adds a quorum device to the cluster, and changes or removes it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

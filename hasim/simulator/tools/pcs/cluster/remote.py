@@ -1,7 +1,5 @@
 """`pcs cluster node add-remote`, `add-guest`, `remove-remote` and `remove-guest`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from hasim.core.cib import Element

@@ -1,7 +1,5 @@
 """`pcs cluster setup`: creates a cluster, with a new Corosync configuration on all its nodes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`pcs constraint colocation` and `pcs constraint order`, for constraints between two resources."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.simulator.tools.pcs.arguments import split_option
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated

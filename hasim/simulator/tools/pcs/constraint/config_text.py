@@ -1,7 +1,5 @@
 """Format constraints and rules as pcs prints them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from hasim.core.cib import Cib, Element

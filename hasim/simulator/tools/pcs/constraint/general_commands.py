@@ -1,7 +1,5 @@
 """The `pcs constraint` commands that apply to all types of constraints."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated
 from hasim.simulator.tools.pcs.constraint.config_text import (

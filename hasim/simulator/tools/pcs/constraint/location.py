@@ -1,7 +1,5 @@
 """`pcs constraint location` and `pcs constraint rule`: location constraints and their rules."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Cib, Element, Unsupported

@@ -1,7 +1,5 @@
 """`pcs constraint ... set`: constraints on resource sets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """`pcs constraint ticket`: constraints that make resources depend on tickets."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.pcs.arguments import parse_assignments

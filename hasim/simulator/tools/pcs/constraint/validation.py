@@ -1,7 +1,5 @@
 """Shared validation of resources, scores, IDs, and duplicates for `pcs constraint`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """The constraint listings of pcs 0.12, which describe each constraint in a sentence."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from hasim.core.cib import Element

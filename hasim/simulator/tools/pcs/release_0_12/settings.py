@@ -1,7 +1,5 @@
 """`pcs config` and `pcs property config` in 0.12, which omit empty sections."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib
 from hasim.simulator.tools.pcs.alert import format_alerts
 from hasim.simulator.tools.pcs.cluster.corosync_conf import load_corosync_conf

@@ -1,7 +1,5 @@
 """`pcs cluster` in 0.9, which configures Corosync 2."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.tools.pcs.cluster import lifecycle, node, pcsd, remote
 from hasim.simulator.tools.pcs.cluster.corosync_conf import PATH, list_corosync_nodes

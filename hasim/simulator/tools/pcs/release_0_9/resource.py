@@ -1,7 +1,5 @@
 """`pcs resource` and `pcs stonith` in 0.9."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Element

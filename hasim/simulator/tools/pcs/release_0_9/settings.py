@@ -1,7 +1,5 @@
 """`pcs config`, `pcs constraint`, `pcs property` and defaults in 0.9."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """Look up resource agents by name and validate their parameters as pcs does."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The pcs commands that list and describe the available resource and fence agents."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """`pcs resource bundle`: bundles, which run a resource in containers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

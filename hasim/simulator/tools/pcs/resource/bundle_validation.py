@@ -1,7 +1,5 @@
 """Validate bundle options."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

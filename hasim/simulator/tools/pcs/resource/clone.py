@@ -1,7 +1,5 @@
 """`pcs resource clone`, `promotable` and `unclone`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """`pcs resource defaults`, `pcs resource op defaults`, and the same commands of `pcs stonith`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Validate the rule of a set of defaults."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """`pcs resource delete`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element

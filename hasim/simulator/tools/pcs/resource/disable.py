@@ -1,7 +1,5 @@
 """`pcs resource disable` and `safe-disable`, which stop resources, optionally after simulating the effects."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from hasim.core.cib import Cib, Element

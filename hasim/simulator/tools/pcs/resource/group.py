@@ -1,7 +1,5 @@
 """`pcs resource group` and `ungroup`."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.simulator.linux.program_notes import Refusal

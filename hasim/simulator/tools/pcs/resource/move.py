@@ -1,7 +1,5 @@
 """`pcs resource move`, `move-with-constraint`, `ban` and `clear`, which use crm_resource."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """Create primitives with the operations that their agents recommend."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """`pcs resource relocate`: move resources to the nodes they would run on without stickiness."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """`pcs resource config` and `status`, and the implementation of the same `pcs stonith` commands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """`pcs resource enable`, `manage`, `unmanage`, `restart`, `cleanup`, `refresh`, `failcount` and `debug-*`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """`pcs resource update`, `meta`, `utilization` and `op`."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import read_duration
 from hasim.simulator.tools.pcs.arguments import parse_assignments, parse_option_pairs

@@ -1,7 +1,5 @@
 """The `--wait` option, which waits until the cluster has applied a change."""
 
-from __future__ import annotations
-
 from hasim.core.cib.duration import parse_duration
 from hasim.simulator.tools.pcs.errors import PcsError
 from hasim.simulator.tools.pcs.invocation import Invocation

@@ -1,7 +1,5 @@
 """`pcs status query resource`: queries the status of a resource, for use in scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 from hasim.core.cib import Element, Unsupported, parse_xml

@@ -1,7 +1,5 @@
 """`pcs status`: the state of the cluster, its nodes, resources and services."""
 
-from __future__ import annotations
-
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.scheduler.model import Node

@@ -1,7 +1,5 @@
 """Deprecation warnings (errors in 0.12) for using `pcs resource` on fence devices or `pcs stonith` on resources."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS

@@ -1,7 +1,5 @@
 """`pcs stonith`: fence devices, fencing and its history."""
 
-from __future__ import annotations
-
 from hasim.core.cib import Unsupported
 from hasim.simulator.tools.crm.language.agents import format_agent_hint, list_agent_names
 from hasim.simulator.tools.pcs.arguments import group_by_keyword, parse_assignments, parse_operations

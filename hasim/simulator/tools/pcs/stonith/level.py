@@ -1,7 +1,5 @@
 """`pcs stonith level`: fencing levels, which define the devices that fence a node and their order."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from hasim.core.cib import Cib, Element

@@ -1,7 +1,5 @@
 """`pcs stonith sbd`: SBD, which resets a node on a shared disk message or on loss of quorum."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from hasim.core.cib.duration import parse_duration

@@ -1,7 +1,5 @@
 """Tests that showing and reloading a configuration preserves it, both as statements and as XML."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Format the clauses of statements, such as name=value pairs, rules, attribute sets, and resource references."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

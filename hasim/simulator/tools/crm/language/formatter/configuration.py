@@ -3,8 +3,6 @@
 An object is shown as XML if its statement would not parse back to the same element.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Format configuration objects as statements."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 

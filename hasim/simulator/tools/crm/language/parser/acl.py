@@ -1,7 +1,5 @@
 """Parse the access control statements ``user``, ``role``, ``acl_target``, and ``acl_group``."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Element

@@ -1,7 +1,5 @@
 """Parse lists of name=value pairs and the attribute sets that contain them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 

@@ -1,7 +1,5 @@
 """Parse statements for nodes, properties, defaults, fencing topology, tags, alerts, and raw XML."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """Parse location, colocation, order, and rsc_ticket statements, and resource sets like ``a ( b c:start ) [ d e ]``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

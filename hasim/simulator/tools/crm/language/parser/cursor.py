@@ -1,7 +1,5 @@
 """The token cursor, parse context and syntax error of the statement parser."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

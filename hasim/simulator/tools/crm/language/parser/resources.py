@@ -1,7 +1,5 @@
 """Parse the resource statements: primitive, rsc_template, group, clone, ms, bundle, and monitor."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Element

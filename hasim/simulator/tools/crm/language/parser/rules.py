@@ -1,7 +1,5 @@
 """Parse rules: ``rule [$id=X] [$role=R] [score:] EXPRESSION [and EXPRESSION]...``."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.core.cib import Element

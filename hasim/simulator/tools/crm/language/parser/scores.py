@@ -1,7 +1,5 @@
 """Convert the scores and order kinds in statements to XML attributes."""
 
-from __future__ import annotations
-
 import re
 
 from hasim.simulator.tools.crm.language.parser.cursor import TokenCursor

@@ -6,8 +6,6 @@ of a word depends on the words before it. So a small function for each clause re
 The resulting element contains only what was typed. IDs are not generated, and container members are references.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from hasim.core.cib import Element

@@ -5,8 +5,6 @@ shell: single quotes are literal, a backslash escapes a quote or a backslash wit
 backslash escapes any character. There are no comments inside a line.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 
