@@ -115,7 +115,7 @@ def _stop_in_exercise(page: Any) -> None:
 
 def _stop_in_exam(page: Any) -> None:
     device = get_exercise("exam/protect", 1).list_solution()[0]["run"]
-    fencing = f"{device}; crm configure property stonith-enabled=true; sleep 30"
+    fencing = f"{device}; crm configure property no-quorum-policy=stop stonith-enabled=true; sleep 30"
     for cell, line in (("task-3", fencing), ("task-4", "crm_mon -1"), ("task-1", "crm configure show")):
         card = _open_card(page, cell)
         _type(page, page.locator(".hasim-terminal-slot:visible"), line)

@@ -69,7 +69,7 @@ LITERAL_ANSWERS = {
     ],
     "exam/protect": [
         SWITCH + ' pcmk_host_map="{node1}:1;{node2}:2;{node3}:3" pcmk_delay_base={delay}',
-        "crm configure property stonith-enabled=true",
+        "crm configure property stonith-enabled=true no-quorum-policy=stop",
     ],
     "exam/maintain": [
         "ssh {passive_node} sed -i /{directive}/d {file}",
