@@ -166,8 +166,10 @@ def index_failure_nodes(cluster: WorkingSet) -> dict[Primitive, list[Node]]:
     """Map primitives to the nodes on which they may have failures. Elsewhere, `get_fail_count` would find none."""
     names = {node: " ".join(filter(_is_failure_name, node.attributes)) for node in cluster.nodes}
     texts = [(node, text) for node, text in names.items() if text]
+    if not texts:
+        return {}
     index: dict[Primitive, list[Node]] = {}
-    for leaf in cluster.leaves() if texts else ():
+    for leaf in cluster.leaves():
         literal_start, _, _ = get_failure_name(leaf).partition(".")
         if nodes := [node for node, text in texts if literal_start in text]:
             index[leaf] = nodes
