@@ -58,7 +58,7 @@ class TrialError(Exception):
         events = translate("trial.then", lang).join(event.describe(lang) for event in self.step.events)
         cause = self._diagnose(lang)
         # The advice for these keys only says where to look.
-        is_explained = cause and self.key in ("unserved", "restless", "down", "not-restarted")
+        is_explained = cause and self.key in ("stopped", "unserved", "restless", "down", "not-restarted")
         sentences = [
             translate("trial.events", lang, events=events) if events else "",
             translate(f"trial.{self.key}", lang, **self._fields),
