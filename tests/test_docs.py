@@ -248,7 +248,7 @@ def test_site_documents_public_names_with_source_links(built_site: Path) -> None
     assert [name for name in list_public_names() if f'id="{name}"' not in api] == []
     assert 'href="generated/hasim.session.Session.html#hasim.session.Session.kill"' in api
     assert '_modules/hasim/session.html#Session.kill"' in api
-    assert '_modules/hasim/replay/replay.html#Session.undo"' in api  # an inherited method
+    assert '_modules/hasim/replay/undo.html#Session.undo"' in api  # an inherited method
 
 
 @pytest.mark.packaging
