@@ -72,7 +72,7 @@ def test_report_names_common_mistake_first_and_flags_copies(tmp_path: Path) -> N
     page = report.to_html()
     assert "The constraint that the move created" in page
     assert (
-        page.index("no extra location") < page.index("the website runs on node1") < page.index("learner02, learner03")
+        page.index("only the original") < page.index("the website runs on node1") < page.index("learner02, learner03")
     )
 
 
@@ -113,7 +113,7 @@ def test_each_learner_gets_feedback_in_own_language(tmp_path: Path) -> None:
     ann, ken = (path.read_text("utf-8") for path in sorted((tmp_path / "grades-feedback").iterdir()))
     report = (tmp_path / "grades.html").read_text("utf-8")
     for page in (ann, report):
-        for text in ("ann&amp;", CLEANUP, "&lt;img", "<li>the website runs on node1", "resource-stickiness keeps it"):
+        for text in ("ann&amp;", CLEANUP, "&lt;img", "<li>the website runs on node1", "a cleanup moves nothing"):
             assert text in page
         assert "<dt>Correct answer</dt><dd>nowhere" in page
         assert not any(tag in page for tag in ("<script", "<img"))
