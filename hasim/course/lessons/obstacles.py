@@ -83,6 +83,15 @@ def list_blocking_warnings(
     return []
 
 
+def list_remaining_cautions(session: Session, since: int, tools: str) -> list[str]:
+    """Return the cautions that steps within the first `since` inputs have shown, and that still apply."""
+    cautions = []
+    for step, start, end in _iter_warned_steps(session, since, tools):
+        shown = step.list_cautions(hide_history(rewind(session, end), start), session.lang)
+        cautions += [text for text in step.list_cautions(hide_history(session, start), session.lang) if text in shown]
+    return cautions
+
+
 def _take_back(session: Session, suspects: Sequence[_Suspect]) -> Session:
     """Return a fork that repeats the history without the causes of some warnings.
 
@@ -107,12 +116,18 @@ def _list_suspects(session: Session, since: int, tools: str) -> list[_Suspect]:
     They are computed again, because the learner may have removed the harm or returned to a checkpoint.
     """
     suspects: list[_Suspect] = []
+    for step, start, end in _iter_warned_steps(session, since, tools):
+        suspects += _iter_step_suspects(step, session, start, end)
+    return suspects
+
+
+def _iter_warned_steps(session: Session, since: int, tools: str) -> Iterator[tuple[Task, int, int]]:
+    """Yield each step that passed with a warning within the first `since` inputs, and where it began and ended."""
     for name, span in _read_warned_steps(session).items():
         # The span comes from the saved header, so it may be malformed or refer to inputs that were undone.
         match span:
             case [int(start), int(end)] if 0 <= start < end <= since and name in list_ids("step"):
-                suspects += _iter_step_suspects(load_step(name, tools), session, start, end)
-    return suspects
+                yield load_step(name, tools), start, end
 
 
 def _iter_step_suspects(step: Task, session: Session, start: int, end: int) -> Iterator[_Suspect]:

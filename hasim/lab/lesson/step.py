@@ -12,7 +12,13 @@ from hasim.course.activities.task import list_observations
 from hasim.course.lessons.checkpoints import is_read_only, summarize_state
 from hasim.course.lessons.continuation import Credit, Keep, rewind
 from hasim.course.lessons.notebooks import language
-from hasim.course.lessons.obstacles import can_solve, has_warned, list_blocking_warnings, record_warning
+from hasim.course.lessons.obstacles import (
+    can_solve,
+    has_warned,
+    list_blocking_warnings,
+    list_remaining_cautions,
+    record_warning,
+)
 from hasim.course.lessons.registry import list_ids, load_step
 from hasim.explain.live.changing_commands import find_change
 from hasim.i18n import join_sentences, translate
@@ -255,6 +261,8 @@ class StepPanel:
         lang = self._controller.lang
         since = min(len(self._start.history), len(session.history))
         earlier = list_blocking_warnings(self._step, self._solution, session, since, self._controller.tools)
+        if not earlier and self._checkpoint is not None:
+            earlier = list_remaining_cautions(session, since, self._controller.tools)
         sentences = [translate("warning.earlier", lang, warning=warning) for warning in earlier]
         if self._checkpoint is not None:
             sentences.append(translate("warning.checkpoint", lang))
