@@ -7,6 +7,7 @@ import pytest
 from matplotlib.axes import Axes
 
 from hasim import Cluster, Session
+from hasim.i18n import translate
 from hasim.i18n.display import format_duration
 from hasim.plotting.comparison import plot_comparison
 from hasim.plotting.rendering import open_figure, render_comparison
@@ -96,7 +97,12 @@ def test_small_figures_are_legible(kills: int, nodes: int, lang: str) -> None:
         assert tuple(figure.get_size_inches()) == pytest.approx(size)
         titles = "".join(text.get_text() for text in ax.texts if text.get_gid() == "title")
         assert titles.replace(" ", "") == "".join(comparison.titles).replace(" ", "")
-        assert locate_actions(ax)[:total] == locate_actions(ax)[total:]
+        # Steps whose labels do not fit are left out of both charts, and counted.
+        positions = locate_actions(ax)
+        shown = len(positions) // 2
+        assert positions[:shown] == positions[shown:]
+        note = translate("plot.page.earlier", lang, count=total - shown)
+        assert shown == total or note in [text.get_text() for text in ax.texts]
 
 
 def test_step_of_only_one_session_has_a_column_in_both() -> None:

@@ -39,6 +39,7 @@ PATTERNS = {
     "down": rf"is down for ({TIME}) instead of ({TIME})",
     "nodes": rf"ends up on ({NODES}) instead of ({NODES})",
 }
+MISSED_ACTION = re.compile(r"(?:With the change|Originally), “.*?(?:not possible|did not run on \w+)\. ")
 RISK = " (risking data corruption)"
 
 
@@ -73,7 +74,8 @@ def test_exchanging_the_runs_exchanges_only_the_values(seed: int) -> None:
     assert forward.describe_outcomes() == backward.describe_outcomes()[::-1]
 
     texts = forward.describe_facts()
-    text, exchanged = texts[0], backward.describe_facts()[0]
+    # An action that hit nothing is named only in the run that it makes look better.
+    text, exchanged = (MISSED_ACTION.sub("", each[0]) for each in (texts, backward.describe_facts()))
     assert read_facts(text) == [(fact, before, after) for fact, after, before in read_facts(exchanged)]
     for pattern in (r"\b(?:vip|web|db|site|cache)\b", "risking data corruption", r"In both runs[^.]*", "No difference"):
         assert re.findall(pattern, text) == re.findall(pattern, exchanged)
