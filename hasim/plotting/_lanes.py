@@ -14,7 +14,7 @@ from hasim.i18n import translate
 from hasim.plotting._axes import blend, clamp, mix_colors
 from hasim.plotting._marks import Box, Label, Mark, Rect, Rule, Scene, Segments, Shapes, list_state_marks
 from hasim.plotting._sugiyama import Point
-from hasim.plotting._time_chart import PADDING_EM, SWATCH, SYMBOL_EM, KeyEntry, TimeChart, measure_label
+from hasim.plotting._time_chart import NAME_GAP_EM, PADDING_EM, SWATCH, SYMBOL_EM, KeyEntry, TimeChart, measure_label
 from hasim.views.states import RESOURCE_STATES, StateStyle
 from hasim.views.timeline_blocks import Lane
 from hasim.views.timeline_series import LANE_STATES, Period
@@ -82,7 +82,7 @@ class LaneSpace:
         """Add and return the first label that has free space for letters of this height, if there is one."""
         for label in candidates:
             rect = label.rect._replace(height=height)
-            is_inside = self.row.top <= rect.top and rect.bottom <= self.row.bottom
+            is_inside = self.row.top <= rect.top and rect.bottom <= self.row.bottom and rect.left >= -NAME_GAP_EM
             if not is_inside or any(map(rect.overlaps, self._texts)):
                 continue
             if hides_lines or not any(map(rect.overlaps, self._lines)):
