@@ -149,7 +149,7 @@ def test_hint_blames_the_host_map_only_if_it_is_wrong(hosts: str, is_blamed: boo
     device = f"crm configure primitive switch stonith:fence_apc params {parameters} op monitor interval=60s"
     play(attempt.session, device, "crm resource ban switch node2")
     assert "cli-ban-switch-on-node2" in attempt.check().hint  # The ban prevents fencing with either map.
-    assert ("pcmk_host_map is quoted" in attempt.exercise.evaluate(attempt.session, "en").hint) == is_blamed
+    assert ("pcmk_host_map must give" in attempt.exercise.evaluate(attempt.session, "en").hint) == is_blamed
 
 
 def test_disabled_fence_device_is_named_instead_of_its_delay() -> None:
