@@ -1,7 +1,6 @@
 """Turn the bytes of an input file into text."""
 
 import codecs
-import json
 import warnings
 from collections.abc import Sequence
 from contextlib import suppress
@@ -9,6 +8,7 @@ from typing import Final, NamedTuple
 
 LEGACY_ENCODINGS: Final = ("cp932", "euc_jp", "cp1252")
 """The encodings that are considered besides Unicode. A short file cannot be told apart among more of them."""
+_WIDE_ENCODINGS: Final = ("utf_16", "utf_16_le", "utf_16_be", "utf_32", "utf_32_le", "utf_32_be")
 _DECLARATION_BYTES: Final = 100
 
 
@@ -59,11 +59,11 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     >>> decode_bytes("予備のノード".encode("cp932"))
     DecodedText(text='予備のノード', legacy_encoding='cp932')
     """
-    unicode = json.detect_encoding(data)  # It tells UTF-8, UTF-16 and UTF-32 apart, in any text.
-    if unicode.startswith("utf-8"):
+    is_wide = b"\0" in data[:4]  # Otherwise, UTF-16 needs its byte order mark.
+    if not is_wide:
         # hasim writes UTF-8, and saved work must open whole however unlike prose it looks.
         with suppress(UnicodeDecodeError):
-            return DecodedText(codecs.getincrementaldecoder(unicode)().decode(data, final=not cut))
+            return DecodedText(codecs.getincrementaldecoder("utf-8-sig")().decode(data, final=not cut))
 
     from charset_normalizer import from_bytes
     from charset_normalizer.utils import any_specified_encoding
@@ -72,7 +72,8 @@ def decode_bytes(data: bytes, *, cut: bool = False, legacy: Sequence[str] = LEGA
     declared = any_specified_encoding(data, _DECLARATION_BYTES)
     if declared and not declared.startswith(("utf", "ascii")):
         legacy = ["cp932" if declared == "shift_jis" else declared]  # Windows uses that name for its superset.
-    match = from_bytes(data, cp_isolation=[unicode, *legacy]).best()
+    candidates = _WIDE_ENCODINGS if is_wide else ("utf_8", "utf_16", *legacy)
+    match = from_bytes(data, cp_isolation=list(candidates)).best()
     if match is None:
         raise UnknownEncodingError
-    return DecodedText(str(match), match.encoding if match.encoding in legacy else "")
+    return DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")

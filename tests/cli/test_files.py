@@ -285,3 +285,9 @@ def test_backup_is_as_private_as_the_notebook() -> None:
 def test_chosen_autosave_folder_is_not_hidden_from_git() -> None:
     host_files.create_autosave_folder(Path("work"))
     assert os.listdir("work") == []
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_utf_16_without_a_mark_may_begin_with_a_kanji(encoding: str) -> None:
+    text = "林 太郎\n森 花子\n山田 一郎\n"
+    assert decode_bytes(text.encode(encoding)) == (text, "")
