@@ -1,6 +1,6 @@
 """The drawing of marks with matplotlib and networkx."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import chain
@@ -13,9 +13,10 @@ from matplotlib.axes import Axes
 from matplotlib.lines import Line2D
 from matplotlib.patches import PathPatch
 from matplotlib.path import Path
-from matplotlib.transforms import Transform, TransformedPatchPath
+from matplotlib.text import Text
+from matplotlib.transforms import Affine2D, Transform, TransformedPatchPath
 
-from hasim.plotting._axes import get_font_size
+from hasim.plotting._axes import get_font_size, select_fonts
 from hasim.plotting._marks import (
     HATCH_LINE_EM,
     RULE_DASHES,
@@ -33,10 +34,12 @@ from hasim.plotting._marks import (
     VertexLabel,
     format_gid,
 )
-from hasim.plotting._svg import BaselineText, TooltipPatch
+from hasim.plotting._svg import BaselineText, Fragment, FragmentWriter, SvgFigure, TooltipPatch
 
 _REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "client:", "lane")
 """The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
+_MASK_SLOT: Final = "\0"
+"""The end of the gid in a cached fragment, where the mask of its moments goes."""
 
 
 def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
@@ -46,31 +49,32 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     it, as in "label|0110".
     """
     em = get_font_size()
-    marks_by_moment = [set(marks) for marks in moments]
-    distinct_marks = dict.fromkeys(chain.from_iterable(moments))
-    visibilities = {mark: tuple(mark in marks for marks in marks_by_moment) for mark in distinct_marks}
+    visibilities = _find_visibilities(moments)
     if len(moments) > 1:
         visibilities = _join_boxes(visibilities)
-    is_reused = len(moments) > 1
+    if isinstance(ax.figure, SvgFigure):
+        return _add_fragments(_get_canvas(ax, transform.get_affine().to_values(), ax.figure.bbox.bounds), visibilities)
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
-    uses: Counter[PlainMark] = Counter()
     artists = []
     for mark, visibility in visibilities.items():
-        if isinstance(mark, Edge | VertexLabel):  # networkx draws these in data coordinates.
-            artist = (_reuse_graph_mark if is_reused else _draw_graph_mark)(ax, mark, em)
+        if isinstance(mark, Edge | VertexLabel):
+            artist = _draw_graph_mark(ax, mark, em)
         else:
-            look = _remove_position(mark)
-            uses[look] += 1
-            artist = _reuse_artist(ax, look, em, uses[look]) if is_reused else _create_artist(look, em)
-            _set_position(artist, mark)
-            artist.set_transform(transform)
-        if artist.axes is None:
+            artist = _create_artist(mark, em)
+            _set_position(artist, mark, transform)
             artist.set_clip_path(clip_path)
             ax.add_artist(artist)
         artist.set_clip_on(False)
         artist.set_gid(format_gid(mark.gid, visibility))
         artists.append(artist)
     return artists
+
+
+def _find_visibilities(moments: Sequence[Sequence[Mark]]) -> dict[Mark, tuple[bool, ...]]:
+    """Return whether each distinct mark is visible at each moment."""
+    marks_by_moment = [set(marks) for marks in moments]
+    distinct_marks = dict.fromkeys(chain.from_iterable(moments))
+    return {mark: tuple(mark in marks for marks in marks_by_moment) for mark in distinct_marks}
 
 
 def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[bool, ...]]:
@@ -121,8 +125,9 @@ def _create_artist(mark: PlainMark, em: float) -> Artist:
     return patch
 
 
-def _set_position(artist: Any, mark: PlainMark) -> None:
+def _set_position(artist: Any, mark: PlainMark, transform: Transform) -> None:
     """Give an artist from `_create_artist` the position and the size of a mark."""
+    artist.set_transform(transform)
     if isinstance(mark, Label):
         artist.set_position((mark.x, mark.baseline))
     elif isinstance(mark, Box):
@@ -175,14 +180,53 @@ def _draw_edge(ax: Axes, edge: Edge, em: float) -> Artist:
 
 
 def _draw_graph_mark(ax: Axes, mark: Edge | VertexLabel, em: float) -> Artist:
+    """Draw a mark with networkx, which uses data coordinates."""
     return _draw_edge(ax, mark, em) if isinstance(mark, Edge) else _draw_vertex_label(ax, mark, em)
 
 
-# The Board empties and reuses its Axes for each step. A new column moves most marks, but few change their look.
-_reuse_graph_mark: Final = lru_cache(maxsize=512)(_draw_graph_mark)
+class _Canvas:
+    """An Axes of an `SvgFigure`, with the `matrix` that maps its marks to an image of certain `bounds`."""
+
+    def __init__(self, ax: Axes, matrix: tuple[float, ...], bounds: tuple[float, ...]) -> None:
+        self.ax = ax
+        self.em = get_font_size()
+        self.transform = Affine2D.from_values(*matrix)
+        self.writer = FragmentWriter(*bounds[2:])
 
 
-@lru_cache(maxsize=1024)
-def _reuse_artist(_ax: Axes, look: PlainMark, em: float, _number: int) -> Artist:
-    """Return the artist that an Axes has for its first, second, or any other mark of a look."""
-    return _create_artist(look, em)
+_get_canvas: Final = lru_cache(maxsize=8)(_Canvas)
+
+
+def _add_fragments(canvas: _Canvas, visibilities: dict[Mark, tuple[bool, ...]]) -> list[Artist]:
+    """Add the SVG elements of the marks, as one artist for each z-order."""
+    layers = defaultdict(list)
+    for mark, visibility in visibilities.items():
+        zorder, svg = _write_mark(canvas, mark)
+        layers[zorder].append(svg.replace(_MASK_SLOT, format_gid("", visibility)))
+    return [canvas.ax.add_artist(Fragment("".join(elements), zorder)) for zorder, elements in layers.items()]
+
+
+@lru_cache(maxsize=2048)  # The Board reuses its Axes for each step, and most marks stay or come back.
+def _write_mark(canvas: _Canvas, mark: Mark) -> tuple[float, str]:
+    """Return the z-order and the SVG elements of a mark."""
+    if isinstance(mark, Edge | VertexLabel):
+        artist = _draw_graph_mark(canvas.ax, mark, canvas.em)
+    else:
+        artist = _reuse_artist(canvas.ax, _remove_position(mark), canvas.em)
+        _set_position(artist, mark, canvas.transform)
+    if isinstance(artist, Text):
+        select_fonts([artist])
+    artist.set_clip_on(False)
+    artist.set_gid(mark.gid + _MASK_SLOT)
+    svg = canvas.writer.write(artist)
+    if artist.axes:
+        artist.remove()
+    return artist.get_zorder(), svg
+
+
+@lru_cache(maxsize=512)  # A new column moves most marks, but few change their look.
+def _reuse_artist(ax: Axes, look: PlainMark, em: float) -> Artist:
+    """Return the artist that draws all marks of a look for an Axes, without being a part of it."""
+    artist = _create_artist(look, em)
+    artist.set_figure(ax.figure)
+    return artist

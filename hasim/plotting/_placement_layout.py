@@ -5,6 +5,7 @@ column on its left. The positions depend on which nodes and resources exist, so 
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
@@ -33,9 +34,9 @@ from hasim.plotting._marks import (
     LineStyle,
     Rect,
 )
-from hasim.views.cluster import ClusterView
+from hasim.views.cluster import ClusterView, ResourceView
 from hasim.views.labels import join_with_commas
-from hasim.views.placement import RESOURCE_KINDS
+from hasim.views.placement import RESOURCE_KINDS, iter_instance_kinds
 from hasim.views.states import RESOURCE_STATES
 
 type PlacementGraph = "nx.DiGraph[str]"
@@ -142,32 +143,39 @@ def measure_least_height(node_count: int, resource_count: int) -> float:
     return max(node_count * _MIN_NODE_ROW, resource_count * _MIN_ROW) + FOOTER_HEIGHT
 
 
-def _select_nodes(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
+def _list_versions(views: Sequence[ClusterView]) -> dict[str, list[ResourceView]]:
+    """Return the states of each resource in some views, without repetitions. Most have only one."""
+    versions: dict[str, list[ResourceView]] = defaultdict(list)
+    for view in views:
+        for resource in view.resources:
+            known = versions[resource.id]
+            if not known or known[-1] != resource:
+                known.append(resource)
+    return versions
+
+
+def _select_nodes(
+    views: Sequence[ClusterView], versions: Mapping[str, list[ResourceView]], names: list[str], capacity: int
+) -> list[str]:
     """Return the nodes that fit, in order. Those that are not online or that run a single instance are preferred."""
     if len(names) <= capacity:
         return list(names)
-    not_online: set[str] = set()
-    hosts: set[str] = set()
-    for graph in graphs:
-        not_online |= {name for name in list_nodes(graph) if graph.nodes[name]["state"] != "online"}
-        for resource in list_resources(graph):
-            if not graph.nodes[resource]["cloned"]:
-                hosts |= {node for node, _ in list_instances(graph, resource)}
+    not_online = {node.name for view in views for node in view.nodes if node.state != "online"}
+    singles = (resource for known in versions.values() for resource in known if not resource.cloned)
+    hosts = {node for resource in singles for node in resource.classify_instances()}
     ranked = sorted(names, key=lambda name: (name not in not_online, name not in hosts))
     return sorted(ranked[:capacity], key=names.index)
 
 
-def _select_resources(graphs: Sequence[PlacementGraph], names: list[str], capacity: int) -> list[str]:
-    """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred.
-
-    `graphs` has the placement at each moment of an animation.
-    """
+def _select_resources(versions: Mapping[str, list[ResourceView]], nodes: list[str], capacity: int) -> list[str]:
+    """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred."""
+    names = list(versions)
     if len(names) <= capacity:
         return names
 
     def rank(name: str) -> tuple[bool, ...]:
         """Return a sort key that is smaller for a more important resource."""
-        states = [(each.nodes[name].get("fail_counts"), list_instances(each, name)) for each in graphs if name in each]
+        states = [(each.fail_counts, list(iter_instance_kinds(each, nodes))) for each in versions[name]]
         is_unchanged = all(state == states[0] for state in states)
         fail_counts, instances = states[0]
         return is_unchanged, not fail_counts, bool(instances)
@@ -193,11 +201,9 @@ def _format_score(score: int) -> str:
 
 
 class GraphLayout:
-    """The positions, names and colors of the vertices, which all moments share."""
+    """The positions, names and colors of the vertices, which all moments share. The first view gives their order."""
 
-    def __init__(
-        self, ax: Axes, graphs: Sequence[PlacementGraph], widths: NameWidths, lang: str, *, legend: bool
-    ) -> None:
+    def __init__(self, ax: Axes, views: Sequence[ClusterView], lang: str, *, legend: bool) -> None:
         self.lang = lang
         self.legend = legend
         self.palette = get_palette(ax)
@@ -208,17 +214,17 @@ class GraphLayout:
 
         # Choose the nodes and resources that fit above the footer.
         height = self.height - FOOTER_HEIGHT
-        all_nodes = list(dict.fromkeys(name for graph in graphs for name in list_nodes(graph)))
-        group_of = {name: graph.nodes[name]["group"] for graph in graphs for name in list_resources(graph)}
-        self._widths = widths
+        all_nodes = list(dict.fromkeys(node.name for view in views for node in view.nodes))
+        versions = _list_versions(views)
+        self._widths = NameWidths.from_views(views)
         self.has_sides = len(all_nodes) == 2 and self._prefers_sides()
         """Whether there is one node on each side of the resources, instead of a column of nodes on the left."""
         node_capacity = 2 if self.has_sides else max(1, int(height / _MIN_NODE_ROW))
         resource_capacity = max(1, int(height / _MIN_ROW))
-        nodes = _select_nodes(graphs, all_nodes, node_capacity)
-        resources = _select_resources(graphs, list(group_of), resource_capacity)
-        self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(group_of) - len(resources)}
-        self.groups = {name: group_of[name] for name in resources}
+        nodes = _select_nodes(views, versions, all_nodes, node_capacity)
+        resources = _select_resources(versions, all_nodes, resource_capacity)
+        self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(versions) - len(resources)}
+        self.groups = {name: versions[name][-1].group for name in resources}
 
         width = min(self.width, max(MAX_WIDTH, self._widths.measure_graph(has_sides=self.has_sides) + _MIN_EDGE_SPAN))
         self._size_nodes(nodes, width, height)

@@ -1,9 +1,11 @@
 """SVG output for a figure that is redrawn after every click."""
 
 import io
+import re
 from functools import lru_cache
 from typing import Any
 
+from matplotlib.artist import Artist
 from matplotlib.backend_bases import RendererBase
 from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.figure import Figure
@@ -18,6 +20,12 @@ _measure_text = lru_cache(maxsize=1024)(text_to_path.get_text_width_height_desce
 
 class _CachingRenderer(RendererSVG):
     """A renderer that shares text metrics between images. matplotlib caches them only within one image."""
+
+    def __init__(self, width: float, height: float) -> None:
+        self.file = io.StringIO()
+        self.fragments: list[str] = []
+        initialize: Any = super().__init__
+        initialize(width, height, self.file, metadata=dict.fromkeys(("Creator", "Date", "Format", "Type")))
 
     def get_text_width_height_descent(self, s: str, prop: FontProperties, ismath: Any) -> tuple[float, float, float]:
         return _measure_text(s, prop.copy(), ismath)
@@ -65,14 +73,44 @@ class TooltipPatch(FancyBboxPatch):
         renderer.writer.end("g")
 
 
+class SvgFigure(Figure):
+    """A figure that only `render_svg` draws, so that it may contain a `Fragment`."""
+
+
+class Fragment(Artist):
+    """Elements that a `FragmentWriter` has written."""
+
+    def __init__(self, svg: str, zorder: float) -> None:
+        super().__init__()
+        self.svg = svg
+        self.set_zorder(zorder)
+
+    def draw(self, renderer: Any) -> None:
+        renderer.fragments.append(self.svg)
+        renderer.open_group("fragment", "fragment")  # `render_svg` replaces this empty group.
+        renderer.close_group("fragment")
+
+
+class FragmentWriter:
+    """A writer of single artists for an image whose size is in points. They must not be clipped, which needs an ID."""
+
+    def __init__(self, width: float, height: float) -> None:
+        self._renderer = _CachingRenderer(width, height)
+
+    def write(self, artist: Artist) -> str:
+        """Return the elements of an artist."""
+        file = self._renderer.file
+        file.seek(0)
+        file.truncate()
+        artist.draw(self._renderer)
+        return file.getvalue()
+
+
 def render_svg(figure: Figure) -> str:
     """Return a figure without raster images as an SVG document without metadata. ``svg.fonttype`` must be "none"."""
     figure.set_dpi(72)  # The unit of the document is the point.
-    width, height = figure.bbox.size
-    file = io.StringIO()
-    metadata = dict.fromkeys(("Creator", "Date", "Format", "Type"))
-    create_renderer: Any = _CachingRenderer
-    renderer = create_renderer(width, height, file, metadata=metadata)
+    renderer: Any = _CachingRenderer(*figure.bbox.size)
     figure.draw(renderer)
     renderer.finalize()
-    return file.getvalue()
+    fragments = iter(renderer.fragments)
+    return re.sub(r'<g id="fragment"/>\n', lambda _: next(fragments), renderer.file.getvalue())

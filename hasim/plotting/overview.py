@@ -225,7 +225,7 @@ def _prepare_axes(figure: Figure, index: int, left: float, bottom: float, right:
     if index == len(figure.axes):
         return figure.add_axes(bounds)
     ax = figure.axes[index]
-    for artist in (*ax.texts, *ax.patches, *ax.lines, *ax.collections):
+    for artist in (*ax.texts, *ax.patches, *ax.lines, *ax.collections, *ax.artists):
         artist.remove()
     ax.set_position(bounds)
     return ax

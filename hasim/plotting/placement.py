@@ -1,13 +1,12 @@
 """The placement plot, which draws the graph of `build_placement_graph`."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 import networkx as nx
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.i18n import translate
 from hasim.plotting._artists import draw_marks
 from hasim.plotting._axes import (
@@ -76,7 +75,7 @@ def measure_useful_width(view: ClusterView) -> float:
 
 def _has_arcs(view: ClusterView) -> bool:
     """Return whether an arrow joins two resources that are not in one group. It shares the room of a node's edges."""
-    graph = _build_graph(view)
+    graph = build_placement_graph(view, constraints=True)
     groups = nx.get_node_attributes(graph, "group")
     arrows = (pair for pair, data in graph.edges.items() if list_kinds(data, to_node=False))
     return any(not groups[source] or groups[source] != groups[target] for source, target in arrows)
@@ -142,36 +141,30 @@ def plot_placement(
     if not view.nodes:
         return show_message(ax, title, translate("placement.no_nodes", lang))
     ax.set_axis_off()
-    graphs, indices = _build_graphs(moments or [view])
-    final_graph = graphs[indices[-1]]  # It comes first, so that it decides the order of the vertices.
-    layout = GraphLayout(ax, [final_graph, *graphs], NameWidths.from_views(moments or [view]), lang, legend=legend)
+    views = moments or [view]
+    distinct_views = {id(each): each for each in views}  # Views are not hashable.
+    layout = GraphLayout(ax, [views[-1], *distinct_views.values()], lang, legend=legend)
+    graphs, indices = _build_graphs(distinct_views, layout.resources)
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
     marks = [Drawing(layout, graph, selected).marks for graph in graphs]
-    draw_marks(ax, [marks[index] for index in indices], ax.transData)
+    draw_marks(ax, [marks[indices[id(each)]] for each in views], ax.transData)
     return finish_axes(ax, title, describe_placement(view, lang))
 
 
-@cache_by_identity(4)
-def _build_graph(view: ClusterView) -> PlacementGraph:
-    """Return the graph of a view, which must not be modified. Both measuring and drawing need it."""
-    graph = build_placement_graph(view, constraints=True)
-    nx.set_node_attributes(graph, label_sides(view), "side")
-    return graph
-
-
-def _build_graphs(views: Sequence[ClusterView]) -> tuple[list[PlacementGraph], list[int]]:
-    """Return the distinct graphs, and the index of each view's graph. Many events leave the graph unchanged."""
-    # Views are not hashable, so they are keyed by ID. Graphs compare by identity, so their contents are compared.
-    views_by_id = {id(view): view for view in views}
+def _build_graphs(
+    views: Mapping[int, ClusterView], resources: Collection[str]
+) -> tuple[list[PlacementGraph], dict[int, int]]:
+    """Return the distinct graphs of some resources, and the index of each view's graph. Many events change none."""
     graphs: list[PlacementGraph] = []
-    distinct_contents: list[object] = []
-    index_by_view_id = {}
-    for view_id, view in views_by_id.items():
-        graph = _build_graph(view)
+    distinct_contents: list[object] = []  # Graphs compare by identity.
+    indices = {}
+    for key, view in views.items():
+        graph = build_placement_graph(view, constraints=True, only=resources)
+        nx.set_node_attributes(graph, label_sides(view), "side")
         contents = list(graph.nodes(data=True)), list(graph.edges(data=True))
         if contents not in distinct_contents:
             distinct_contents.append(contents)
             graphs.append(graph)
-        index_by_view_id[view_id] = distinct_contents.index(contents)
-    return graphs, [index_by_view_id[id(view)] for view in views]
+        indices[key] = distinct_contents.index(contents)
+    return graphs, indices

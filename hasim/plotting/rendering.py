@@ -143,17 +143,16 @@ def render_moments(
     """
     with _apply_style(palette):
         from matplotlib import rcParams
-        from matplotlib.figure import Figure
 
         from hasim.plotting._axes import get_alt_text
-        from hasim.plotting._svg import render_svg
+        from hasim.plotting._svg import SvgFigure, render_svg
         from hasim.plotting.overview import plot_recent
 
         rcParams.update({"svg.fonttype": "none", "font.family": "DejaVu Sans", "axes.facecolor": "none"})
         inches = _convert_to_inches(size)
         # Reuse the last figure, because creating Axes and ticks is slow.
         cache_key = (palette, lang, only)
-        figure = _LAST_FIGURE.pop(cache_key, None) or Figure()
+        figure = _LAST_FIGURE.pop(cache_key, None) or SvgFigure()
         figure.set_dpi(72)  # A reused figure has the resolution of SVG, and a new one must round in the same way.
         pages = plot_recent(session, figure, inches, lang, selected=selected, moments=moments, only=only, page=page)
         figure.set_frameon(False)

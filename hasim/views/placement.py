@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Any, Final
 
 from hasim.core.cib import INFINITY, CibError, Unsupported
 from hasim.core.cib.score import add as add_scores
+from hasim.core.scheduler.placement.assign_all import prepare
+from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import read_cib_status
 from hasim.views.cluster import FENCE, PROMOTED_ROLES, ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
@@ -23,8 +27,13 @@ _Constraints = list[tuple[str, str | None, dict[str, Any]]]
 _RECENT: Final[deque[tuple[object, _Constraints]]] = deque(maxlen=8)
 
 
-def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> nx.DiGraph[str]:
-    """Build the placement graph of a session, cluster, world, CIB, or view. See `hasim.Session.placement_graph`."""
+def build_placement_graph(
+    source: ViewSource, *, constraints: bool = False, only: Collection[str] | None = None
+) -> nx.DiGraph[str]:
+    """Build the placement graph of a session, cluster, world, CIB, or view. See `hasim.Session.placement_graph`.
+
+    `only` limits it to some of the primitives.
+    """
     import networkx as nx
 
     view = build_cluster_view(source)
@@ -43,7 +52,8 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
         )
 
     node_names = set(graph)
-    for position, resource in enumerate(view.resources):
+    resources = {index: each for index, each in enumerate(view.resources) if only is None or each.id in only}
+    for position, resource in resources.items():
         graph.add_node(
             resource.id,
             is_node=resource.id in node_names,  # A remote node has the name of its connection resource.
@@ -65,16 +75,16 @@ def build_placement_graph(source: ViewSource, *, constraints: bool = False) -> n
     if constraints:
         for node in view.nodes:
             graph.nodes[node.name]["shown_state"] = classify_node(view, node)
-        for resource in view.resources:
+        for resource in resources.values():
             graph.nodes[resource.id].update(is_helper=resource.is_helper, is_fence_device=resource.kind == FENCE)
-            _add_status_kinds(graph, resource)
+            _add_status_kinds(graph, resource, node_names)
         _add_constraints(graph, view)
     return graph
 
 
 def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score: int | None = None) -> None:
     """Add a relation, such as "running" or "ban", to the ``kinds`` of an edge. Scores of the same kind add up."""
-    if target not in graph or source == target:
+    if not graph.nodes.get(source, {}).get("is_resource") or target not in graph or source == target:
         return
     graph.add_edge(source, target)
     edge = graph.edges[source, target]
@@ -86,20 +96,28 @@ def _add_kind(graph: nx.DiGraph[str], source: str, target: str, kind: str, score
         scores[kind] = add_scores(scores.get(kind, 0), score)
 
 
-def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView) -> None:
-    """Add the kinds that describe a resource's state on each node."""
-    for node, edge in list(graph[resource.id].items()):
+def iter_instance_kinds(resource: ResourceView, nodes: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Yield the (node, kind) pairs that say where a resource runs, or on which of the `nodes` it is believed to."""
+    for node, state in resource.classify_instances().items():
         if node in resource.running:
-            _add_kind(graph, resource.id, node, "running")
+            yield node, "running"
+        elif node not in nodes:
+            continue
         # At most one more kind says what is special about the instance.
-        if edge["state"] != "running":
-            _add_kind(graph, resource.id, node, edge["state"])
+        if state != "running":
+            yield node, state
         elif node not in resource.running:  # Only the cluster says that it runs.
-            _add_kind(graph, resource.id, node, "reported")
-        elif edge["role"] in PROMOTED_ROLES:
-            _add_kind(graph, resource.id, node, "promoted")
-        if edge["state"] == "pending":
-            edge["operation"] = resource.pending[node]
+            yield node, "reported"
+        elif resource.roles.get(node) in PROMOTED_ROLES:
+            yield node, "promoted"
+
+
+def _add_status_kinds(graph: nx.DiGraph[str], resource: ResourceView, nodes: Collection[str]) -> None:
+    """Add the kinds that describe a resource's state on each node."""
+    for node, kind in iter_instance_kinds(resource, nodes):
+        _add_kind(graph, resource.id, node, kind)
+        if kind == "pending":
+            graph.edges[resource.id, node]["operation"] = resource.pending[node]
     for node in filter(resource.has_reached_threshold, resource.fail_counts):
         _add_kind(graph, resource.id, node, "threshold")
 
@@ -219,7 +237,9 @@ def _read_constraints(source: SchedulerInput) -> _Constraints:
         if cached_key == cache_key:
             return cached_constraints
     try:
-        constraints = list(iter_constraints(source.cib, source.decision.cluster))
+        cluster = unpack_cluster(cib, source.now, zone=get_timezone(source.timezone))
+        prepare(cluster)  # The rest of the scheduler's work adds no constraints.
+        constraints = list(iter_constraints(cib, cluster))
     except CibError, Unsupported:  # The placement is still known.
         constraints = []
     _RECENT.append((cache_key, constraints))
