@@ -2,9 +2,9 @@
 
 import logging
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import reduce
+from functools import lru_cache, reduce
 
-from hasim.i18n.catalog import PO_FILES, load_catalog
+from hasim.i18n.catalog import PO_FILES, Catalog, load_catalog
 
 logger = logging.getLogger(__name__)
 
@@ -68,7 +68,11 @@ def has_message(key: str) -> bool:
 
 
 def _find_template(key: str, lang: str, count: int) -> str | None:
-    catalog = load_catalog(lang)
+    return _look_up(load_catalog(lang), key, count)
+
+
+@lru_cache(maxsize=2048)
+def _look_up(catalog: Catalog, key: str, count: int) -> str | None:
     # For an entry without plural forms, ngettext returns its first argument if count is 1, otherwise its second.
     template = catalog.ngettext(key, "", count)
     if template == (key if count == 1 else ""):

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import lru_cache
 from itertools import chain
 from math import nan
@@ -10,6 +11,7 @@ from typing import Any, Final
 import networkx as nx
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
+from matplotlib.collections import LineCollection
 from matplotlib.lines import Line2D
 from matplotlib.patches import PathPatch
 from matplotlib.path import Path
@@ -91,8 +93,12 @@ def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[
     return joined
 
 
-def _remove_position(mark: PlainMark) -> PlainMark:
+def _remove_position(mark: Mark) -> Mark:
     """Return what decides the look of a mark, so that marks that can use the same artist are equal."""
+    if isinstance(mark, Edge):
+        return replace(mark, source="source", target="target", start=(0, 0), end=(1, 1), gid="")
+    if isinstance(mark, VertexLabel):
+        return replace(mark, label=mark.label._replace(x=0, y=0))
     if isinstance(mark, Label):
         return mark._replace(x=0, y=0, gid="")
     if isinstance(mark, Rule):
@@ -125,10 +131,17 @@ def _create_artist(mark: PlainMark, em: float) -> Artist:
     return patch
 
 
-def _set_position(artist: Any, mark: PlainMark, transform: Transform) -> None:
-    """Give an artist from `_create_artist` the position and the size of a mark."""
+def _set_position(artist: Any, mark: Mark, transform: Transform) -> None:
+    """Give an artist the position and the size of a mark that has its look."""
     artist.set_transform(transform)
-    if isinstance(mark, Label):
+    if isinstance(mark, VertexLabel):
+        mark = mark.label
+    if isinstance(mark, Edge):
+        if isinstance(artist, LineCollection):
+            artist.set_segments([(mark.start, mark.end)])
+        else:
+            artist.set_positions(mark.start, mark.end)
+    elif isinstance(mark, Label):
         artist.set_position((mark.x, mark.baseline))
     elif isinstance(mark, Box):
         artist.set_bounds(mark.rect.left, mark.rect.top, mark.rect.width, mark.rect.height)
@@ -209,24 +222,22 @@ def _add_fragments(canvas: _Canvas, visibilities: dict[Mark, tuple[bool, ...]]) 
 @lru_cache(maxsize=2048)  # The Board reuses its Axes for each step, and most marks stay or come back.
 def _write_mark(canvas: _Canvas, mark: Mark) -> tuple[float, str]:
     """Return the z-order and the SVG elements of a mark."""
-    if isinstance(mark, Edge | VertexLabel):
-        artist = _draw_graph_mark(canvas.ax, mark, canvas.em)
+    artist = _reuse_artist(canvas.ax, _remove_position(mark), canvas.em)
+    _set_position(artist, mark, canvas.transform)
+    artist.set_gid(mark.gid + _MASK_SLOT)
+    return artist.get_zorder(), canvas.writer.write(artist)
+
+
+@lru_cache(maxsize=512)  # A new column or row moves most marks, but few change their look.
+def _reuse_artist(ax: Axes, look: Mark, em: float) -> Artist:
+    """Return the artist that draws all marks of a look for an Axes, without being a part of it."""
+    if isinstance(look, Edge | VertexLabel):
+        artist = _draw_graph_mark(ax, look, em)
+        artist.remove()
     else:
-        artist = _reuse_artist(canvas.ax, _remove_position(mark), canvas.em)
-        _set_position(artist, mark, canvas.transform)
+        artist = _create_artist(look, em)
+    artist.set_figure(ax.figure)
+    artist.set_clip_on(False)
     if isinstance(artist, Text):
         select_fonts([artist])
-    artist.set_clip_on(False)
-    artist.set_gid(mark.gid + _MASK_SLOT)
-    svg = canvas.writer.write(artist)
-    if artist.axes:
-        artist.remove()
-    return artist.get_zorder(), svg
-
-
-@lru_cache(maxsize=512)  # A new column moves most marks, but few change their look.
-def _reuse_artist(ax: Axes, look: PlainMark, em: float) -> Artist:
-    """Return the artist that draws all marks of a look for an Axes, without being a part of it."""
-    artist = _create_artist(look, em)
-    artist.set_figure(ax.figure)
     return artist

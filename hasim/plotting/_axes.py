@@ -248,6 +248,12 @@ def measure_text(text: str, size: float, *, bold: bool = False) -> float:
     return size * _measure_line(text, tuple(mpl.rcParams["font.family"]), bold)
 
 
+def measure_widest(texts: Iterable[str], size: float, *, bold: bool = False) -> float:
+    """Return the width of the widest of some texts, or 0 if there are none. See `measure_text`."""
+    family = tuple(mpl.rcParams["font.family"])
+    return size * max((_measure_line(text, family, bold) for text in texts), default=0)
+
+
 @lru_cache(maxsize=4096)
 def _measure_line(text: str, family: tuple[str, ...], bold: bool) -> float:
     return sum(_measure_character(character, family, bold) for character in text)

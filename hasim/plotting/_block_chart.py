@@ -7,7 +7,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from itertools import pairwise
+from itertools import count, pairwise
 from math import inf
 from typing import Final, NamedTuple
 
@@ -434,11 +434,11 @@ class BlockChart(LaneChart):
             self.add_lane(scene, lane, row)
             if highest:
                 self.add_counts(space, lane, highest)
-                count = lane.fail_count.current
-                color = self.palette.error if lane.is_at_threshold() else None if count else self.palette.muted
+                failures = lane.fail_count.current
+                color = self.palette.error if lane.is_at_threshold() else None if failures else self.palette.muted
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
-                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(count))
+                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(failures))
             for number, symbol in self._list_symbols(final, row):
                 self.add_symbol(space, number, symbol)
             self.add_states(space, lane)
@@ -558,23 +558,24 @@ def fit_charts(
     charts: Sequence[BlockChart], notes: Sequence[KeyEntry], height: float, *, legend: bool = True
 ) -> list[list[KeyEntry]]:
     """Place what fits into a height that some charts share. Return their key, which begins with `notes`."""
-    row_count = int(legend)  # The rows keep their place when the key gets its first entry.
     # Omissions need notes, and lower lanes have fewer words. Both can take another row of the key, and so on.
-    while True:
+    for row_count in count(int(legend)):  # The rows keep their place when the key gets its first entry.
         share = (height - row_count * LINE_HEIGHT) / len(charts)
         for chart in charts:
             chart.fit(share)
+        all_notes = [*notes, *max((chart.list_notes() for chart in charts), key=len)]
+        if len(charts[0].wrap_key(all_notes)) > row_count:
+            continue
         stretch = min(chart.measure_stretch(share) for chart in charts)
         entries: list[KeyEntry] = []
         for chart in charts:
             chart.stretch = stretch
             chart.place_rows(row_count * LINE_HEIGHT)
             entries += chart.list_legend() if legend else []
-        omissions = max((chart.list_notes() for chart in charts), key=len)
-        key = charts[0].wrap_key([*notes, *omissions, *_sort_key(entries)])
+        key = charts[0].wrap_key([*all_notes, *_sort_key(entries)])
         if len(key) <= row_count:
-            return key
-        row_count += 1
+            break
+    return key
 
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:

@@ -25,6 +25,7 @@ from hasim.plotting._axes import (
     get_palette,
     get_size_in_ems,
     measure_text,
+    measure_widest,
     shorten_names,
 )
 from hasim.plotting._marks import (
@@ -120,7 +121,7 @@ class NameWidths(NamedTuple):
         groups = {resource.group for view in views for resource in view.resources if resource.group}
 
         def measure(names: Iterable[str], scale: float = SMALL_FONT_SCALE, *, bold: bool = False) -> float:
-            return max((measure_text(name[:max_characters], scale, bold=bold) for name in names), default=0)
+            return measure_widest((name[:max_characters] for name in names), scale, bold=bold)
 
         box_width = max(measure(resources), measure(groups) - _CAPTION_OVERHANG)
         # A helper seldom has a note, which can then go into the footer.

@@ -85,6 +85,9 @@ class Fragment(Artist):
         self.svg = svg
         self.set_zorder(zorder)
 
+    def set_clip_path(self, path: object, transform: object = None) -> None:
+        """Ignore the clip path of an Axes, which is slow to compute."""
+
     def draw(self, renderer: Any) -> None:
         renderer.fragments.append(self.svg)
         renderer.open_group("fragment", "fragment")  # `render_svg` replaces this empty group.

@@ -15,7 +15,7 @@ from hasim.plotting._axes import (
     create_figure,
     finish_axes,
     get_font_size,
-    measure_text,
+    measure_widest,
     show_message,
 )
 from hasim.plotting._placement_layout import (
@@ -44,8 +44,8 @@ _MAX_NAME_CHARACTERS: Final = 24
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
     """Return the size that the graph needs, in multiples of the font size."""
-    node_width = max((measure_text(node.name, 1, bold=True) for node in view.nodes), default=0)
-    resource_width = max((measure_text(resource.id, 1) for resource in view.resources), default=0)
+    node_width = measure_widest((node.name for node in view.nodes), 1, bold=True)
+    resource_width = measure_widest(view.resources_by_id, 1)
     width = 2 * node_width + resource_width + 15  # There may be a node on each side, and the edges need room.
     rows = len(view.resources)
     resources_height = min(3.9 * rows, 13 + 1.4 * rows)  # Many rows are closer together than a few.
@@ -64,8 +64,8 @@ def measure_least_size(view: ClusterView) -> tuple[float, float]:
 
 def measure_useful_width(view: ClusterView) -> float:
     """Return the width, in multiples of the font size, that leaves room for the edges and the notes."""
-    node_width = max((measure_text(node.name, 1, bold=True) for node in view.nodes), default=0)
-    resource_width = max([3.3, *(measure_text(resource.id, 1) for resource in view.resources)])
+    node_width = measure_widest((node.name for node in view.nodes), 1, bold=True)
+    resource_width = max(3.3, measure_widest(view.resources_by_id, 1))
     # Many resources have many edges and labels between them, and many nodes have their notes in long lines.
     crowding = clamp(len(view.resources) - _FEW_BOXES, 0, 4) * 1.4 + (2.5 if len(view.nodes) > _FEW_BOXES else 0)
     if len(view.nodes) == 2 and _has_arcs(view):

@@ -202,7 +202,7 @@ def render_inline(plot: Callable[..., object], size_px: tuple[float, float], pal
 def _prepare_inline(svg: str) -> str:
     """Turn an SVG document into an element for a page, with ``data-gid`` and ``data-moments`` instead of IDs."""
     # In a page, the style sheet would apply to all elements, and the IDs would not be unique.
-    svg = re.sub(r"\A.*?(?=<svg)|<style.*?</style>", "", svg, flags=re.DOTALL)
+    svg = re.sub(r"<style.*?</style>", "", svg[svg.index("<svg") :], flags=re.DOTALL)
     # <g id="label|0110"> becomes <g data-gid="label" data-moments="0110">.
     return re.sub(r'(<g id="[^"]*)\|([01]+)"', r'\1" data-moments="\2"', svg).replace("<g id=", "<g data-gid=")
 

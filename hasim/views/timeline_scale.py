@@ -157,7 +157,9 @@ class ColumnScale:
         )
 
     def _convert[V](self, series: StepSeries[V]) -> StepSeries[V]:
-        (_, initial), *changes = series.changes
+        (start, initial), *changes = series.changes
+        if start == -inf and not changes:
+            return series
         return StepSeries.from_changes(initial, [(self.locate(time), value) for time, value in changes])
 
     def convert_outages(self, outages: Iterable[Outage]) -> list[Outage]:

@@ -3,7 +3,7 @@
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from math import inf
 from operator import itemgetter
 from typing import Final, NamedTuple, Self
@@ -24,6 +24,7 @@ LOST_STATES: Final = ("off", "offline", "unclean", "unfenced", "fenced", "inquor
 _TRANSIENT_SECONDS: Final = 1.5
 """A node passes through shorter states whenever it joins the cluster or is reset."""
 _EPSILON_SECONDS: Final = 1e-6
+_get_time: Final = itemgetter(0)
 
 
 class Period[V](NamedTuple):
@@ -34,8 +35,7 @@ class Period[V](NamedTuple):
     value: V
 
 
-@dataclass(frozen=True, slots=True)
-class StepSeries[V]:
+class StepSeries[V](NamedTuple):
     """A value that changes at certain times. `changes` are (seconds, value) pairs, the first of which is at -inf."""
 
     changes: tuple[tuple[float, V], ...]
@@ -85,11 +85,11 @@ class StepSeries[V]:
 
     def _count_changes(self, time: float) -> int:
         """Return the number of changes up to and including a time."""
-        return bisect_right(self.changes, time, key=itemgetter(0))
+        return bisect_right(self.changes, time, key=_get_time)
 
     def get(self, time: float) -> V:
         """Return the value at a time."""
-        _, value = self.changes[max(self._count_changes(time) - 1, 0)]
+        _, value = self.changes[bisect_right(self.changes, time, lo=1, key=_get_time) - 1]
         return value
 
     def crop(self, start: float, end: float) -> Self:
@@ -305,12 +305,14 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     (only the child processes of a web server are left), or "".
     """
     placement = build_placement(timeline, resource)
+    workers = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
+    if not workers and not any(node in segment.nodes for segment in placement.values):  # This is true of most nodes.
+        return StepSeries.from_changes("", [])
     is_promotable = resource in timeline.configuration.promotable
     is_single = is_exclusive(timeline, resource)
     promoted_max = 0
     if is_promotable:
         promoted_max = timeline.configuration.resources[find_service(timeline, resource)].promoted
-    workers = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
     has_workers = StepSeries.from_intervals(workers, timeline.start, default=False)
 
     def find_role(segment: PlacementSegment, are_workers_left: bool) -> str:
