@@ -7,7 +7,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from itertools import count, pairwise
+from itertools import pairwise
 from math import inf
 from typing import Final, NamedTuple
 
@@ -82,11 +82,10 @@ def _format_last(seconds: float, lang: str) -> str:
 def measure_margin(blocks: Sequence[ServiceBlock], lang: str) -> float:
     """Return the width of the totals and the fail counts to the right of the blocks."""
     widths = [measure_label(_format_last(10.5, lang))]
-    for block in blocks:
-        totals = block.downtime.values[-3:]
+    for totals in {tuple(block.downtime.values[-3:]) for block in blocks}:
         widths += [measure_label(format_total(seconds, lang)) for seconds in totals]
         widths += [measure_label(_format_last(new - old, lang)) for old, new in pairwise(totals)]
-    for lane in (lane for block in blocks for lane in block.lanes):
+    for lane in {(lane.fail_count, lane.threshold): lane for block in blocks for lane in block.lanes}.values():
         text = "INFINITY" if max(lane.fail_count.values) >= INFINITY else format_current_count(lane, lang)
         widths.append(measure_label(text, bold=True))
     return max([measure_label(format_total(10.5, lang)), *widths]) + 2 * PADDING_EM
@@ -434,11 +433,11 @@ class BlockChart(LaneChart):
             self.add_lane(scene, lane, row)
             if highest:
                 self.add_counts(space, lane, highest)
-                failures = lane.fail_count.current
-                color = self.palette.error if lane.is_at_threshold() else None if failures else self.palette.muted
+                count = lane.fail_count.current
+                color = self.palette.error if lane.is_at_threshold() else None if count else self.palette.muted
                 gid = f"current-count:{lane.resource}@{lane.node}"
                 text = format_current_count(lane, self.lang)
-                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(failures))
+                scene.marks += self.list_margin_label(y, text, color, gid, bold=bool(count))
             for number, symbol in self._list_symbols(final, row):
                 self.add_symbol(space, number, symbol)
             self.add_states(space, lane)
@@ -558,24 +557,23 @@ def fit_charts(
     charts: Sequence[BlockChart], notes: Sequence[KeyEntry], height: float, *, legend: bool = True
 ) -> list[list[KeyEntry]]:
     """Place what fits into a height that some charts share. Return their key, which begins with `notes`."""
+    row_count = int(legend)  # The rows keep their place when the key gets its first entry.
     # Omissions need notes, and lower lanes have fewer words. Both can take another row of the key, and so on.
-    for row_count in count(int(legend)):  # The rows keep their place when the key gets its first entry.
+    while True:
         share = (height - row_count * LINE_HEIGHT) / len(charts)
         for chart in charts:
             chart.fit(share)
-        all_notes = [*notes, *max((chart.list_notes() for chart in charts), key=len)]
-        if len(charts[0].wrap_key(all_notes)) > row_count:
-            continue
         stretch = min(chart.measure_stretch(share) for chart in charts)
         entries: list[KeyEntry] = []
         for chart in charts:
             chart.stretch = stretch
             chart.place_rows(row_count * LINE_HEIGHT)
             entries += chart.list_legend() if legend else []
-        key = charts[0].wrap_key([*all_notes, *_sort_key(entries)])
+        omissions = max((chart.list_notes() for chart in charts), key=len)
+        key = charts[0].wrap_key([*notes, *omissions, *_sort_key(entries)])
         if len(key) <= row_count:
-            break
-    return key
+            return key
+        row_count += 1
 
 
 def _sort_key(entries: list[KeyEntry]) -> list[KeyEntry]:

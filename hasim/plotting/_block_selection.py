@@ -66,6 +66,8 @@ def select_blocks(
     """Return the blocks with those of their ranked `rows` that fit into the height `room`."""
     kept: dict[str, list[Lane | None]] = {}
     for block, lane in rows:
+        if kept and room < ONE_LINE_EM:  # No row is lower.
+            break
         height = heights.measure_lane(lane) if lane else 0
         if block.service not in kept:
             height += heights.measure_strip(block) + heights.measure_heading(block)

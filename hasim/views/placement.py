@@ -226,11 +226,13 @@ def _read_constraints(source: SchedulerInput) -> _Constraints:
     This is usually the case between the events of a step.
     """
     cib = source.cib
-    sections = [section for section in cib.configuration.children if section.tag != "nodes"]
     node_names = [node.get("uname") for node in cib.nodes.children]
-    # Only rules depend on node attributes, and only their date expressions on the time.
     tags = {element.tag for element in cib.constraints.walk()}
-    attributes = read_cib_status(cib, source.now, source.timezone).attributes if "rule" in tags else None
+    # Only rules depend on properties and node attributes, and only their date expressions on the time.
+    has_rules = "rule" in tags
+    ignored = ("nodes",) if has_rules else ("nodes", "crm_config")
+    sections = [section for section in cib.configuration.children if section.tag not in ignored]
+    attributes = read_cib_status(cib, source.now, source.timezone).attributes if has_rules else None
     now = source.now if "date_expression" in tags else None
     cache_key = (sections, node_names, attributes, now)
     for cached_key, cached_constraints in tuple(_RECENT):

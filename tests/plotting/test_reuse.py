@@ -1,31 +1,49 @@
-"""The Board reuses its figure and its artists, which must not show in the image."""
+"""The Board reuses its figure, its artists and their SVG elements, which must not show in the image."""
 
+import re
+
+import networkx as nx
 import pytest
+from matplotlib.figure import Figure
 
-from hasim import Cluster
-from hasim.plotting import _artists
+from hasim import Cluster, Session
 from hasim.plotting.rendering import render_moments
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import LIGHT
+from hasim.views.placement import build_placement_graph
 from hasim.views.timeline_series import Moment
 
 
-def test_reused_figure_equals_a_fresh_one(monkeypatch: pytest.MonkeyPatch) -> None:
-    cluster = Cluster(["a", "b"], migration_threshold=3)
-    cluster.add_resource("web")
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_reused_figure_equals_one_that_has_an_artist_for_each_mark(monkeypatch: pytest.MonkeyPatch, lang: str) -> None:
+    cluster = Cluster(["a", "b", "c"], migration_threshold=3)
+    for name in ("web", "db", "mail"):
+        cluster.add_resource(name)
+    cluster.run("a", "crm configure order one web db; crm configure order two web mail")  # An arrow and an arc.
     moments: list[Moment] = []
 
-    def render() -> str:
-        svg, _, _ = render_moments(cluster, moments, (640, 250), LIGHT, lang="en")
-        return svg
+    def render(width: int) -> str:
+        svg, _, _ = render_moments(cluster, moments, (width, 250), LIGHT, lang=lang)
+        return re.sub(r"(?m)^\s+", "", svg)
 
-    for _ in range(3):
+    for width in (640, 800, 640):
         cluster.kill("web")
         moments.append(Moment(cluster.world.time, build_cluster_view(cluster)))
-        reused = render()
-    assert reused.count(">kill</text>") == 3  # Marks that look the same need an artist each.
+        render(width)
+    reused = render(640)
+    assert 'data-gid="order:web@mail"' in reused
+    assert "data-moments" in reused
 
     monkeypatch.setattr("hasim.plotting.rendering._LAST_FIGURE", {})
-    monkeypatch.setattr(_artists, "_reuse_artist", _artists._reuse_artist.__wrapped__)
-    monkeypatch.setattr(_artists, "_reuse_graph_mark", _artists._draw_graph_mark)
-    assert render() == reused
+    monkeypatch.setattr("hasim.plotting._svg.SvgFigure", Figure)
+    assert render(640) == reused
+
+
+def test_graph_of_some_resources_is_a_part_of_the_whole() -> None:
+    session = Session("tutorial")
+    session.run("node1", "crm configure location prefer web 50: node2")
+    session.kill("httpd")
+    whole = build_placement_graph(session, constraints=True)
+    for resource in build_cluster_view(session).resources:
+        part = build_placement_graph(session, constraints=True, only=[resource.id])
+        assert nx.utils.graphs_equal(part, whole.subgraph([resource.id, *session.nodes]))
