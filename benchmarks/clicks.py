@@ -3,12 +3,14 @@
 python benchmarks/clicks.py OTHER_CHECKOUT [CIB ...] [--runs N]
 
 The clusters are that of lesson 1 and one with 16 nodes and 100 resources, or else the given CIB files. Each click has
-a new target and builds on the earlier ones, because repeating a click would find its results in the caches.
+a new target and builds on the earlier ones, because repeating a click would find its results in the caches. After
+them, the What if slider is moved, and `plot()` is called and its figure saved as PNG.
 """
 
 from __future__ import annotations
 
 import argparse
+import io
 import json
 import statistics
 import subprocess
@@ -23,6 +25,7 @@ from plots import REQUEST, ROOT, time_call
 
 if TYPE_CHECKING:
     from hasim import Session
+    from hasim.lab import Board
 
 TUTORIAL, LARGE = "lesson 1", "16 nodes, 100 resources"
 ROUNDS = 3
@@ -53,6 +56,9 @@ def main() -> None:
         print(f"{cluster}: ms in this checkout, ms in the other, and times as fast")
         print(f"{'':10}{'Click':>20}{'Plots':>20}{'Click and plots':>20}")
         for name in own:
+            if not (own[name] and other[name]):
+                print(f"{name:10}{'refused':>20}")
+                continue
             pairs = zip(list_medians(own[name]), list_medians(other[name]), strict=True)
             print(f"{name:10}" + "".join(f"{new:8.0f}{old:6.0f}{old / new:6.1f}" for new, old in pairs), flush=True)
 
@@ -107,7 +113,36 @@ def measure_clicks(session: Session) -> Times:
         click("undo", board.undo)
         click("power off", board.power, node, False)
         click("undo", board.undo)
-    return times
+    return times | {"what if": measure_what_if(board), "plot()": measure_plot(session)}
+
+
+def measure_what_if(board: Board) -> list[tuple[float, float]]:
+    """Time the comparison and the image for some positions of the slider, unless the change is refused."""
+    panel = board.view.panels.open("what_if")
+    panel.setting.value = "migration_threshold"
+
+    def request() -> None:
+        panel.create_reply({"width": 640, "height": 380, "dark": False, "version": panel.plot.version})
+
+    def move(label: str) -> None:
+        panel.slider.value = label
+        while panel.model.is_pending:
+            request()
+
+    labels = [choice.label for choice in panel.model.list_choices() if choice.change][:ROUNDS]
+    rows = [(time_call(partial(move, label)), time_call(request)) for label in labels]
+    return [] if panel.model.error else rows
+
+
+def measure_plot(session: Session) -> list[tuple[float, float]]:
+    """Time the figure of a whole session and its image, each time after a wait."""
+    figures = []
+    rows = []
+    for _ in range(ROUNDS):
+        session.wait(1)
+        plot = time_call(lambda: figures.append(session.plot()))
+        rows.append((plot, time_call(lambda: figures[-1].savefig(io.BytesIO(), format="png"))))
+    return rows
 
 
 if __name__ == "__main__":
