@@ -55,7 +55,8 @@ def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform
     if len(moments) > 1:
         visibilities = _join_boxes(visibilities)
     if isinstance(ax.figure, SvgFigure):
-        return _add_fragments(_get_canvas(ax, transform.get_affine().to_values(), ax.figure.bbox.bounds), visibilities)
+        matrix = Affine2D(transform.get_matrix()).to_values()
+        return _add_fragments(_get_canvas(ax, matrix, ax.figure.bbox.bounds), visibilities)
     clip_path = TransformedPatchPath(ax.patch)  # Otherwise matplotlib computes a clip box for every artist.
     artists = []
     for mark, visibility in visibilities.items():
