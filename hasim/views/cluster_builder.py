@@ -51,6 +51,7 @@ class ResourceConditions:
     bundle: str = ""
     orphan: bool = False
     failure_ignored: bool = False
+    is_idle: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +62,7 @@ class ClusterConditions:
     kinds: Mapping[str, str] = field(default_factory=dict)
 
 
-@lru_cache(maxsize=16)
+@lru_cache(maxsize=64)  # The diagram reads them again after all views of an animation have been built.
 def read_conditions(source: SchedulerInput) -> ClusterConditions:
     """Return the flags of each primitive and the kind of each node. The result is cached and must not be modified."""
     cluster = cluster_status.unpack_cached(source.cib, source.now, source.timezone)
@@ -74,6 +75,11 @@ def read_conditions(source: SchedulerInput) -> ClusterConditions:
     return ClusterConditions(resources, {node.name: _NODE_KINDS[node.kind] for node in cluster.nodes})
 
 
+def is_idle(leaf: Primitive) -> bool:
+    """Return whether a primitive is outside clones, and enabled but not active."""
+    return not (leaf.active_on or leaf.in_clone or leaf.removed) and leaf.target_role is not Role.STOPPED
+
+
 def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
     """Add the flags of one instance to those of its primitive."""
     if leaf.role > Role.STOPPED:
@@ -84,6 +90,7 @@ def _add_instance(condition: ResourceConditions, leaf: Primitive) -> None:
             condition.failed |= active
     condition.managed = condition.managed and leaf.managed
     condition.failure_ignored = condition.failure_ignored or leaf.failure_ignored
+    condition.is_idle = condition.is_idle or is_idle(leaf)
     # An orphan is no longer configured. A surplus clone instance, which has an instance number, does not count.
     condition.orphan = leaf.removed and leaf.instance is None
     bundle = leaf.bundle

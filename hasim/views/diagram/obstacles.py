@@ -1,17 +1,15 @@
 """Why a live node does not take a stopped resource, in a few words for the node's card."""
 
 from functools import lru_cache
+from operator import attrgetter
 from typing import Final
 
-from hasim.core.resource import Primitive
-from hasim.core.roles import Role
-from hasim.core.scheduler.working_set import WorkingSet
 from hasim.explain.cause import Cause, CauseDepth
 from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import translate
 from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.views.cluster_builder import is_idle, read_conditions
 from hasim.views.session_protocol import SchedulerInput
 
 _RELATIONS: Final = {
@@ -24,40 +22,41 @@ _RELATIONS: Final = {
 
 def label_obstacle(source: SchedulerInput, resource: str, node: str, lang: str) -> str:
     """Return what keeps a stopped primitive off an available node, or ""."""
-    cause = _find_obstacles(source).get((resource, node))
+    cause = _find_obstacles(source, resource).get(node)
     return _label_cause(cause, lang) if cause else ""
 
 
 @lru_cache(maxsize=4)
-def _find_obstacles(source: SchedulerInput) -> dict[tuple[str, str], Cause]:
-    """Return the first obstacle by stopped primitive and available node.
+def _start_search(source: SchedulerInput) -> BlockerSearch | None:
+    """Return a search in the scheduler's decision, or None if there is no decision."""
+    decision = WhatIfScheduler(source.cib, source.now, get_timezone(source.timezone)).try_schedule(explain=True)
+    return BlockerSearch(decision) if decision else None
+
+
+@lru_cache(maxsize=128)  # Each frame and event asks for every node and every stopped service.
+def _find_obstacles(source: SchedulerInput, resource: str) -> dict[str, Cause]:
+    """Return the first obstacle of a stopped primitive on each available node.
 
     What stops a resource everywhere, such as its target role or a lack of quorum, is no obstacle of a node.
     """
-    if not _list_stopped(unpack_cached(source.cib, source.now, source.timezone)):
+    conditions = read_conditions(source).resources.get(resource)
+    if conditions is None or not conditions.is_idle:
         return {}  # This spares running the scheduler.
-    decision = WhatIfScheduler(source.cib, source.now, get_timezone(source.timezone)).try_schedule(explain=True)
-    if decision is None:
+    search = _start_search(source)
+    leaves = search.cluster.leaves() if search else ()
+    leaf = next((each for each in leaves if each.configured_id == resource and is_idle(each)), None)
+    if search is None or leaf is None:
         return {}
-    search = BlockerSearch(decision)
-    nodes = [node for node in decision.cluster.nodes if node.available]
+    causes = list(search.reset().find_blockers(leaf))
+    if any(not cause.nodes and not cause.links and cause.depth is CauseDepth.STATE for cause in causes):
+        return {}
     obstacles = {}
-    for leaf in _list_stopped(decision.cluster):
-        causes = list(search.reset().find_blockers(leaf))
-        if any(not cause.nodes and not cause.links and cause.depth is CauseDepth.STATE for cause in causes):
-            continue
-        for node in nodes:
-            if leaf.assigned is None:  # Otherwise, it has a node, and an ordering holds it back on any of them.
-                causes = list(search.reset().find_blockers_on_node(leaf, node))
-            if causes:
-                obstacles[leaf.configured_id, node.name] = causes[0]
+    for node in filter(attrgetter("available"), search.cluster.nodes):
+        # If it has a node, an ordering holds it back on any of them.
+        found = iter(causes) if leaf.assigned else search.reset().find_blockers_on_node(leaf, node)
+        if cause := next(found, None):
+            obstacles[node.name] = cause
     return obstacles
-
-
-def _list_stopped(cluster: WorkingSet) -> list[Primitive]:
-    """Return the primitives outside clones that are enabled but not active."""
-    inactive = (leaf for leaf in cluster.leaves() if not (leaf.active_on or leaf.in_clone or leaf.removed))
-    return [leaf for leaf in inactive if leaf.target_role is not Role.STOPPED]
 
 
 def _label_cause(cause: Cause, lang: str) -> str:
