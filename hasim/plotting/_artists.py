@@ -2,8 +2,9 @@
 
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from functools import lru_cache
+from html import escape
 from itertools import chain
 from math import nan
 from typing import Any, Final
@@ -40,8 +41,8 @@ from hasim.plotting._svg import BaselineText, Fragment, FragmentWriter, SvgFigur
 
 _REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "client:", "lane")
 """The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
-_MASK_SLOT: Final = "\0"
-"""The end of the gid in a cached fragment, where the mask of its moments goes."""
+_GID_SLOT: Final = "\0"
+"""The gid in the cached elements of a mark."""
 
 
 def draw_marks(ax: Axes, moments: Sequence[Sequence[Mark]], transform: Transform) -> list[Artist]:
@@ -94,21 +95,28 @@ def _join_boxes(visibilities: dict[Mark, tuple[bool, ...]]) -> dict[Mark, tuple[
     return joined
 
 
+def _remove_names(mark: Mark) -> Mark:
+    """Return a mark without what does not show, so that another resource in the same place has an equal one."""
+    if isinstance(mark, Edge):
+        return replace(mark, source="source", target="target", gid=_GID_SLOT)
+    return replace(mark, gid=_GID_SLOT)
+
+
 def _remove_position(mark: Mark) -> Mark:
     """Return what decides the look of a mark, so that marks that can use the same artist are equal."""
     if isinstance(mark, Edge):
-        return replace(mark, source="source", target="target", start=(0, 0), end=(1, 1), gid="")
+        return replace(mark, start=(0, 0), end=(1, 1))
     if isinstance(mark, VertexLabel):
         return replace(mark, label=mark.label._replace(x=0, y=0))
     if isinstance(mark, Label):
-        return mark._replace(x=0, y=0, gid="")
+        return mark._replace(x=0, y=0)
     if isinstance(mark, Rule):
-        return mark._replace(start=(0, 0), end=(0, 0), gid="")
+        return mark._replace(start=(0, 0), end=(0, 0))
     if isinstance(mark, Segments):
-        return mark._replace(ends=(), gid="")
+        return mark._replace(ends=())
     if isinstance(mark, Shapes):
-        return mark._replace(rects=(), gid="")
-    return mark._replace(rect=Rect(0, 0, 0, 0), gid="")
+        return mark._replace(rects=())
+    return mark._replace(rect=Rect(0, 0, 0, 0))
 
 
 def _create_artist(mark: PlainMark, em: float) -> Artist:
@@ -215,8 +223,8 @@ def _add_fragments(canvas: _Canvas, visibilities: dict[Mark, tuple[bool, ...]]) 
     """Add the SVG elements of the marks, as one artist for each z-order."""
     layers = defaultdict(list)
     for mark, visibility in visibilities.items():
-        zorder, svg = _write_mark(canvas, mark)
-        layers[zorder].append(svg.replace(_MASK_SLOT, format_gid("", visibility)))
+        zorder, svg = _write_mark(canvas, _remove_names(mark))
+        layers[zorder].append(svg.replace(_GID_SLOT, escape(format_gid(mark.gid, visibility))))
     return [canvas.ax.add_artist(Fragment("".join(elements), zorder)) for zorder, elements in layers.items()]
 
 
@@ -225,7 +233,6 @@ def _write_mark(canvas: _Canvas, mark: Mark) -> tuple[float, str]:
     """Return the z-order and the SVG elements of a mark."""
     artist = _reuse_artist(canvas.ax, _remove_position(mark), canvas.em)
     _set_position(artist, mark, canvas.transform)
-    artist.set_gid(mark.gid + _MASK_SLOT)
     return artist.get_zorder(), canvas.writer.write(artist)
 
 
@@ -239,6 +246,7 @@ def _reuse_artist(ax: Axes, look: Mark, em: float) -> Artist:
         artist = _create_artist(look, em)
     artist.set_figure(ax.figure)
     artist.set_clip_on(False)
+    artist.set_gid(look.gid)
     if isinstance(artist, Text):
         select_fonts([artist])
     return artist

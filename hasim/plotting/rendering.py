@@ -71,7 +71,7 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
 @contextmanager
 def _apply_style(palette: Palette) -> Iterator[None]:
     with RENDER_LOCK:
-        from matplotlib import style
+        from matplotlib import rc_context, rcParams, rcParamsDefault
 
         settings: dict[str, Any] = {
             "font.size": 9,
@@ -87,7 +87,10 @@ def _apply_style(palette: Palette) -> Iterator[None]:
             "ytick.color": palette.text,
             "axes.edgecolor": palette.border,
         }
-        with style.context(["default", settings]):
+        # Validating all defaults, as the style "default" does, would take a tenth of the time of a Board's plots.
+        changed = {key: value for key, value in dict.items(rcParamsDefault) if dict.get(rcParams, key) != value}
+        changed.pop("backend", None)
+        with rc_context(changed | settings):
             yield
 
 
