@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Sequence
-from copy import replace
+from dataclasses import replace
 from functools import lru_cache
 from html import escape
 from itertools import chain
@@ -99,7 +99,7 @@ def _remove_names(mark: Mark) -> Mark:
     """Return a mark without what does not show, so that another resource in the same place has an equal one."""
     if isinstance(mark, Edge):
         return replace(mark, source="source", target="target", gid=_GID_SLOT)
-    return replace(mark, gid=_GID_SLOT)
+    return replace(mark, gid=_GID_SLOT) if isinstance(mark, VertexLabel) else mark._replace(gid=_GID_SLOT)
 
 
 def _remove_position(mark: Mark) -> Mark:

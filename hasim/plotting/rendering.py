@@ -73,7 +73,7 @@ def _apply_style(palette: Palette) -> Iterator[None]:
     with RENDER_LOCK:
         from matplotlib import rc_context, rcParams, rcParamsDefault
 
-        settings: dict[str, Any] = {
+        settings: dict[Any, Any] = {
             "font.size": 9,
             "axes.titlesize": 10,
             "svg.hashsalt": "hasim",

@@ -4,6 +4,7 @@ import re
 
 import networkx as nx
 import pytest
+from matplotlib import rcParams, style
 from matplotlib.figure import Figure
 
 from hasim import Cluster, Session
@@ -37,6 +38,18 @@ def test_reused_figure_equals_one_that_has_an_artist_for_each_mark(monkeypatch: 
     monkeypatch.setattr("hasim.plotting.rendering._LAST_FIGURE", {})
     monkeypatch.setattr("hasim.plotting._svg.SvgFigure", Figure)
     assert render(640) == reused
+
+
+def test_style_of_the_user_is_ignored_and_kept(monkeypatch: pytest.MonkeyPatch) -> None:
+    def render() -> str:
+        monkeypatch.setattr("hasim.plotting.rendering._LAST_FIGURE", {})
+        svg, _, _ = render_moments(Session("tutorial"), (), (640, 250), LIGHT, lang="en")
+        return svg
+
+    plain = render()
+    with style.context(["ggplot", {"axes.titleweight": "bold", "lines.dashed_pattern": [9, 9]}]):
+        assert render() == plain
+        assert rcParams["axes.titleweight"] == "bold"
 
 
 def test_graph_of_some_resources_is_a_part_of_the_whole() -> None:
