@@ -22,7 +22,8 @@ def replace[Value](value: Value, /, **changes: Any) -> Value:
             setattr(new, name, new_value)
     except AttributeError:
         raise TypeError(f"{kind.__name__} has no field {name!r}") from None
-    new.__class__ = kind
+    if draft is not kind:
+        new.__class__ = kind
     result: Value = new
     return result
 
@@ -31,8 +32,8 @@ def replace[Value](value: Value, /, **changes: Any) -> Value:
 def _make_mutable_class(kind: type[Any]) -> tuple[Any, Callable[[Any], tuple[Any, ...]]]:
     """Return a mutable class with the same slots, and a getter for all fields.
 
-    Python allows reassigning ``__class__`` between classes with the same slots. The returned class is None if slots
-    are missing or inherited, or if there is only one field.
+    Python allows reassigning ``__class__`` between classes with the same slots. A `value_class` is its own mutable
+    class. The returned class is None if slots are missing or inherited, or if there is only one field.
     """
     if hasattr(kind, "__post_init__"):
         raise TypeError(f"{kind.__name__} does more than to set its fields")
@@ -40,5 +41,7 @@ def _make_mutable_class(kind: type[Any]) -> tuple[Any, Callable[[Any], tuple[Any
     read = attrgetter(*names)
     if kind.__base__ is not object or "__slots__" not in vars(kind) or len(names) < 2:
         return None, read
+    if not kind.__dataclass_params__.frozen and not any(field.kw_only for field in dataclasses.fields(kind)):
+        return kind, read
     draft = dataclasses.make_dataclass(kind.__name__, names, slots=True, eq=False, repr=False)
     return draft, read

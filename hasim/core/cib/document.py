@@ -96,9 +96,8 @@ class Cib:
     @property
     def version(self) -> tuple[int, int, int]:
         """The tuple (admin_epoch, epoch, num_updates), which is greater for a newer document."""
-        numbers = (self.root.get(name, "0") or "0" for name in ("admin_epoch", "epoch", "num_updates"))
-        admin, epoch, updates = (int(text) if is_number(text) else 0 for text in numbers)
-        return admin, epoch, updates
+        get = self.root.attributes.get
+        return _parse_count(get("admin_epoch", "")), _parse_count(get("epoch", "")), _parse_count(get("num_updates", ""))
 
     @cached_property
     def feature_set(self) -> tuple[int, ...]:
@@ -150,6 +149,10 @@ class Cib:
             f"nodes={len(self.nodes.children)}, primitives={primitives}, constraints={len(self.constraints.children)}"
         )
         return f"<Cib epoch={self.root.get('epoch')}, {counts}>"
+
+
+def _parse_count(text: str) -> int:
+    return int(text) if is_number(text) else 0
 
 
 def _put_child(parent: Element, child: Element) -> Element:

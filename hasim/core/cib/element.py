@@ -4,10 +4,13 @@ The XML tree itself is the model of a configuration, so reading and writing it l
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
+from typing import Any
+
+from hasim.util.value_class import value_class
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Element:
     """An XML element with its tag, attributes in document order, children, and text.
 
@@ -62,9 +65,11 @@ class Element:
 
     def with_attributes(self, changes: Mapping[str, str | None]) -> Element:
         """Return a copy with attributes set, or removed if their value is None."""
-        merged: dict[str, str | None] = {**self.attributes, **changes}
-        kept = {name: value for name, value in merged.items() if value is not None}
-        return Element(self.tag, kept, self.children, self.text)
+        merged: dict[str, Any] = {**self.attributes, **changes}
+        for name, value in changes.items():
+            if value is None:
+                del merged[name]
+        return Element(self.tag, merged, self.children, self.text)
 
     def with_children(self, children: Iterable[Element]) -> Element:
         """Return a copy with different children."""

@@ -1,12 +1,13 @@
 """Typed records for the node states and operation histories in the status section."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from hasim.core.cib.element import Element
+from hasim.util.value_class import value_class
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class HistoryEntry:
     """An entry in a resource's operation history (``lrm_rsc_op``).
 

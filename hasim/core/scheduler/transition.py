@@ -14,12 +14,13 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
+from hasim.util.value_class import value_class
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.reason import ActionReason
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class PrimitiveReference:
     """The id and agent of the resource that an operation applies to."""
 
@@ -31,7 +32,7 @@ class PrimitiveReference:
     """The instance id (``ping:0``) if it differs from the id in the history (``ping``), or an empty string."""
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class GraphAction:
     """An action in a transition.
 
@@ -79,7 +80,7 @@ class GraphAction:
         return int(text) if is_number(text) else 0
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Synapse:
     """A set of actions that can start when all of its inputs have completed."""
 

@@ -50,6 +50,7 @@ from hasim.simulator.stack.status.service_availability import (
 )
 from hasim.util.execution_budget import BudgetPause
 from hasim.util.garbage_collection import collect_rarely
+from hasim.util.value_class import value_class
 
 MULTIPLE_ACTIVE: Final = "multiple active"
 """The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
@@ -86,7 +87,7 @@ class SampledConfiguration:
     bans: Mapping[tuple[str, str], float] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class StateSample:
     """The state from `time` (seconds) until the next sample.
 

@@ -1,7 +1,9 @@
 """The discrete-event loop, which is the only place where simulated time advances."""
 
 import heapq
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from importlib import import_module
 from typing import Any
 
@@ -60,6 +62,8 @@ class EventLoop:
         self.records: list[EventRecord] = []
         self._number = number
         self._agenda = list(agenda)
+        self._counts = dict(Counter(type(event.data) for event in self._agenda))
+        """The number of events of each type in the agenda, including canceled ones. No count is 0."""
         self._canceled: set[int] = set()
         self._dormant = dict(dormant)
         self._wait_end = 0
@@ -72,8 +76,20 @@ class EventLoop:
     def schedule(self, milliseconds: int, data: object, node: str = "") -> int:
         """Schedule an event after a delay in ms; return its number for :meth:`cancel`."""
         self._number += 1
-        heapq.heappush(self._agenda, ScheduledEvent(self.time + max(0, milliseconds), self._number, node, data))
+        self._push(ScheduledEvent(self.time + max(0, milliseconds), self._number, node, data))
         return self._number
+
+    def _push(self, event: ScheduledEvent[object]) -> None:
+        heapq.heappush(self._agenda, event)
+        kind = type(event.data)
+        self._counts[kind] = self._counts.get(kind, 0) + 1
+
+    def _pop(self) -> ScheduledEvent[object]:
+        event = heapq.heappop(self._agenda)
+        kind = type(event.data)
+        if (count := self._counts.pop(kind)) > 1:
+            self._counts[kind] = count - 1
+        return event
 
     def cancel(self, number: int) -> None:
         """Cancel a scheduled event. Do nothing if it has already run."""
@@ -82,14 +98,20 @@ class EventLoop:
 
     def list_pending[Data](self, *types: type[Data]) -> list[ScheduledEvent[Data]]:
         """Return the scheduled events of these types, earliest first."""
+        if self._counts.keys().isdisjoint(types):
+            return []
         return sorted(e for e in self._agenda if type(e.data) in types and e.number not in self._canceled)
 
-    def has_pending(self, background: Collection[type], ignored: Collection[int] = ()) -> bool:
+    def has_pending(self, background: AbstractSet[type], ignored: Collection[int] = ()) -> bool:
         """Return whether any event is scheduled, excluding types in ``background`` and numbers in ``ignored``."""
-        return any(
-            type(e.data) not in background and e.number not in self._canceled and e.number not in ignored
-            for e in self._agenda
-        )
+        if self._counts.keys() <= background:
+            return False
+        if not self._canceled and not ignored:
+            return True
+        for _, number, _, data, _, _ in self._agenda:
+            if type(data) not in background and number not in self._canceled and number not in ignored:
+                return True
+        return False
 
     def get_pending_ids(self) -> frozenset[int]:
         """Return the numbers of all scheduled events."""
@@ -133,7 +155,7 @@ class EventLoop:
 
     def _wake(self, number: int, event: ScheduledEvent[object]) -> None:
         del self._dormant[number]
-        heapq.heappush(self._agenda, self._advance_to_next_period(event))
+        self._push(self._advance_to_next_period(event))
 
     def _wake_changed(self) -> None:
         """Queue the dormant events whose result may have changed. Subclasses define what counts as a change."""
@@ -142,7 +164,7 @@ class EventLoop:
         """Return the time of the next event in ms, or None. Dormant events count only after a relevant change."""
         self._wake_changed()
         while self._agenda and self._agenda[0].number in self._canceled:
-            self._canceled.discard(heapq.heappop(self._agenda).number)
+            self._canceled.discard(self._pop().number)
         return self._agenda[0].time if self._agenda else None
 
     def measure_quiet_time(self) -> int:
@@ -163,7 +185,7 @@ class EventLoop:
         spend(_STEPS_PER_EVENT)
         charge_work(2 * _STEPS_PER_EVENT, per_size=0.125)
         self.time = max(self.time, due)  # A subclass that observes the clock must still find the event queued.
-        self._dispatch(heapq.heappop(self._agenda))
+        self._dispatch(self._pop())
         return True
 
     def run_until(self, time: int) -> None:

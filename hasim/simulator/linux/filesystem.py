@@ -13,6 +13,7 @@ from hasim.core.cib import Unsupported
 from hasim.core.cib.compression import compress as compress_data
 from hasim.simulator.linux.layered_mapping import LayeredMapping
 from hasim.util.fast_replace import replace
+from hasim.util.value_class import value_class
 
 _WORDS = {
     errno.ENOENT: "No such file or directory",
@@ -46,7 +47,7 @@ class FileType(StrEnum):
     DEVICE = "device"
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class FileContent:
     """Text stored in chunks, so that appending to a long log does not copy all of it.
 
@@ -80,7 +81,7 @@ class FileContent:
         return hash(str(self))
 
 
-@dataclass(frozen=True, slots=True, eq=False, kw_only=True)
+@dataclass(slots=True, eq=False, kw_only=True)
 class CompressedContent(FileContent):
     """The content of a bzip2 file. ``render`` computes the uncompressed text, so an unread file costs almost nothing.
 
@@ -91,7 +92,7 @@ class CompressedContent(FileContent):
     render: Callable[[], str]
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class FileEntry:
     """A directory entry.
 
@@ -146,7 +147,7 @@ def get_parent(path: str) -> str:
 _ROOT = LayeredMapping({"/": FileEntry(FileType.DIRECTORY, mode=0o755)})
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class FileSystem:
     """A mapping of normalized absolute paths to entries.
 
@@ -296,7 +297,7 @@ class FileSystem:
         if old is None or old.kind is not FileType.FILE or not text:
             return self.write(path, text, now=now, append=True)
         # This is the case of every log line, and the path needs no resolving.
-        new = replace(old, content=old.content.append(text), mtime=now)
+        new = FileEntry(old.kind, old.content.append(text), old.mode, old.owner, old.group, now, old.target)
         return FileSystem(self.entries.with_items({path: new}))
 
     def mkdir(self, path: str, *, now: float = 0.0, mode: int = 0o755, parents: bool = False) -> FileSystem:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from hasim.simulator.linux.time_formats import format_journal_time, format_syslog_time
@@ -15,8 +14,10 @@ if TYPE_CHECKING:
 def append_log(sim: MutableWorld, node: str, path: str, line: str) -> None:
     """Append a line to a log file. Do nothing if the file cannot be written."""
     if sim.logs:
-        with suppress(OSError):
+        try:  # noqa: SIM105  `suppress` would take a tenth of the time of each line.
             sim.machines[node] = sim.machines[node].append_to_file(path, line + "\n", now=sim.now)
+        except OSError:
+            pass
 
 
 def syslog(sim: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> None:

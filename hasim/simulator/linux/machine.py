@@ -13,6 +13,7 @@ from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, OsProfile
 from hasim.simulator.linux.process import Process, ProcessTable
 from hasim.simulator.linux.services.unitfile import UnitFile
 from hasim.util.fast_replace import replace
+from hasim.util.value_class import value_class
 
 COROSYNC_PORT = 5405
 """Corosync's default UDP port."""
@@ -162,7 +163,7 @@ class Boot:
     units: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Machine:
     """An immutable server. Use ``dataclasses.replace`` or the methods below to derive a changed copy.
 

@@ -1,7 +1,8 @@
 """Advance simulated time until the cluster is idle."""
 
+from operator import attrgetter
+
 from hasim.simulator.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
-from hasim.simulator.linux.services import systemd
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.agents.simple import START_DELAY_PHASE
 from hasim.simulator.stack.daemons import events
@@ -23,6 +24,7 @@ BACKGROUND_EVENTS = frozenset(
     }
 )
 """The event types that do not count as cluster activity."""
+_get_jobs = attrgetter("jobs")
 
 
 def settle(sim: Simulation, *, quick: bool = False) -> bool:
@@ -102,15 +104,18 @@ def _predict_next_record(idle: Simulation, started_at: int) -> int | None:
 
 def is_busy(sim: Simulation) -> bool:
     """Return whether any transient activity is in progress."""
-    return sim.has_pending(BACKGROUND_EVENTS) or any(systemd.is_busy(sim, node) for node in sim.machines)
+    return sim.has_pending(BACKGROUND_EVENTS) or _has_unit_jobs(sim)
 
 
 def is_only_monitoring(sim: Simulation) -> bool:
     """Return whether recurring monitors are the only activity."""
     executors = (stack.executor for stack in sim.stacks.values() if stack.executor is not None)
     monitors = {flight.event for executor in executors for flight in executor.in_flight.values() if flight.repeat}
-    has_jobs = any(systemd.is_busy(sim, node) for node in sim.machines)
-    return not has_jobs and not sim.has_pending(BACKGROUND_EVENTS, ignored=monitors)
+    return not _has_unit_jobs(sim) and not sim.has_pending(BACKGROUND_EVENTS, ignored=monitors)
+
+
+def _has_unit_jobs(sim: Simulation) -> bool:
+    return any(map(_get_jobs, sim.machines.values()))
 
 
 def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
@@ -119,8 +124,9 @@ def _has_pending_monitor(sim: Simulation, started_at: int) -> bool:
         executor, host = sim.stacks[node].executor, find_router_node(sim, node)
         controller = host and sim.stacks[host].controller
         if executor and controller:
+            crash_loops = sim.machines[node].crash_loops
             for monitor in executor.recurring.values():
-                is_looping = monitor.request.resource.partition(":")[0] in sim.machines[node].crash_loops
+                is_looping = crash_loops and monitor.request.primitive_id in crash_loops
                 if monitor.last_run_at < started_at or (is_looping and monitor.rc in (ocf.OK, ocf.PROMOTED)):
                     return True
     return False

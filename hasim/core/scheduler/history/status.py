@@ -6,7 +6,7 @@ Also corresponds to `find_anonymous_clone` in Pacemaker.
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from hasim.core.cib.element import Element
 from hasim.core.cib.identity_cache import cache_by_identity
@@ -27,9 +27,10 @@ from hasim.core.scheduler.unpack.remote_state import finalize_remote_nodes, is_r
 from hasim.core.scheduler.unpack.resources import ResourceBuilder
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
 from hasim.core.scores import CauseKind
+from hasim.util.value_class import value_class
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class _Entries:
     """What an ``lrm_resource`` element says by itself. `operations` are in document order."""
 

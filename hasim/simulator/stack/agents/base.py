@@ -20,6 +20,7 @@ from hasim.simulator.stack.agents.validation import (
 )
 from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES
 from hasim.simulator.stack.observation import Observation
+from hasim.util.value_class import value_class
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.machine import Machine
@@ -32,7 +33,7 @@ _OCF_RARUN_AGENTS = ("NodeUtilization", "VirtualDomain", "apache", "exportfs", "
 """The agents that dispatch their actions with ``ocf_rarun``, which gives an exit reason for an unknown action."""
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ActionResult:
     """The result of a finished action.
 
@@ -102,7 +103,7 @@ class ActionPending:
 ActionOutcome = ActionResult | ActionPending
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class AgentCall:
     """One invocation of a resource agent.
 

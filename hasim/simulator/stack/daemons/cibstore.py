@@ -92,7 +92,7 @@ def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]
     if status is cib.status:
         return
     _, _, updates = cib.version
-    store(sim, node, Cib(cib.root.with_attributes({"num_updates": str(updates + 1)})).with_section(status))
+    store(sim, node, cib.with_root_attributes({"num_updates": str(updates + 1)}).with_section(status))
 
 
 def update_root(sim: Simulation, node: str, **values: str) -> None:

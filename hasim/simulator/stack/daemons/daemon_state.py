@@ -13,6 +13,7 @@ from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.transition import GraphAction, Transition
 from hasim.simulator.stack.observation import Observation
 from hasim.util.fast_replace import replace
+from hasim.util.value_class import value_class
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent
@@ -106,7 +107,7 @@ class PacemakerdState:
     fatal: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class OperationRequest:
     """A request for an executor to run an operation.
 
@@ -145,7 +146,7 @@ class OperationRequest:
         return f"{self.resource}_{self.operation}_{self.interval}"
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class InFlightOperation:
     """An operation in progress.
 
@@ -166,7 +167,7 @@ class InFlightOperation:
     inspected: tuple[Machine, Network] | None = field(default=None, compare=False, repr=False)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class RecurringMonitor:
     """A recurring operation with the result and start time (ms) of its last run. ``event`` identifies the next run."""
 
@@ -178,7 +179,7 @@ class RecurringMonitor:
     last_run_at: int = -1
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ExecutorState:
     """The state of the local executor.
 
@@ -232,7 +233,7 @@ class TransientAttribute:
     timer: int = 0
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class AttrdState:
     """The state of a node's attribute daemon. ``writer`` is true if it was elected to write values to the CIB."""
 
@@ -241,7 +242,7 @@ class AttrdState:
     attributes: Mapping[str, TransientAttribute] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ActiveTransition:
     """A transition that the DC is executing. ``aborted`` is the abort reason, or "" if it was not aborted.
 
@@ -280,7 +281,7 @@ def create_active_transition(number: int, graph: Transition, source: str) -> Act
     )
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ControllerState:
     """A running controller. ``state`` is its state in Pacemaker's state machine, and ``dc`` is its DC or "".
 
@@ -330,7 +331,7 @@ class ControllerState:
     nodes_to_clean: frozenset[str] = frozenset()
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class NodeDaemonStates:
     """The state of all cluster daemons on one node.
 

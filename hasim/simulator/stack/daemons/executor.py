@@ -6,8 +6,6 @@ recurring operation with an unchanged result runs again only after its machine h
 simulate.
 """
 
-from dataclasses import dataclass
-
 from hasim.core.cib import Unsupported
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
@@ -38,6 +36,7 @@ from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.support.unsupported import get_agent_path
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
+from hasim.util.value_class import value_class
 
 CANCELED = 1
 """The execution status of a canceled operation. `ExecutionStatus` has the others."""
@@ -53,7 +52,7 @@ REGISTRATION_CALL_IDS = 3
 """The number of call IDs consumed before a resource's first operation."""
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class OperationResult:
     """The result of an operation that began at ``started_at`` and took ``exec_ms``.
 
@@ -258,12 +257,13 @@ def _check_agent_file(sim: Simulation, node: str, flight: InFlightOperation) -> 
     repeated runs of a recurring operation.
     """
     request = flight.request
-    agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
-    is_packaged = request.type in AGENTS.get(request.provider, ())
-    needs_file = is_packaged or (agent is not None and not agent.has_metadata)
     is_script_running = flight.phase in ScriptAgent.phases
-    if request.agent_class != "ocf" or not needs_file or is_script_running:
+    if request.agent_class != "ocf" or is_script_running:
         return None
+    if request.type not in AGENTS.get(request.provider, ()):
+        agent = find_agent(request.agent_class, request.provider, request.type, sim.stub_agents)
+        if agent is None or agent.has_metadata:
+            return None
     path = get_agent_path(request.agent_class, request.provider, request.type) or ""
     file = sim.machines[node].find_file(path)
     if file is None:
@@ -328,36 +328,34 @@ def _complete_operation(
     if executor is None:
         return
     request = flight.request
-    rest = {key: operation for key, operation in executor.in_flight.items() if key != request.resource}
-    update_stack(sim, node, executor=replace(executor, in_flight=rest))
+    rest = dict(executor.in_flight)
+    del rest[request.resource]
     duration = sim.time - flight.started_at
-    result = OperationResult(
-        request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation
-    )
-    should_report = _update_recurring(sim, node, flight, result) if request.interval else True
+    recurring, should_report = executor.recurring, not flight.repeat
+    if request.interval:
+        name = request.name
+        old = recurring.get(name)
+        if old is not None or not flight.repeat:  # Otherwise, the operation was canceled while it ran.
+            timer = _schedule_next_run(sim, node, flight, duration)
+            recurring = {**recurring, name: RecurringMonitor(request, timer, rc, status, reason, flight.started_at)}
+        if old is not None and (old.rc, old.status) != (rc, status):
+            should_report = True
+    update_stack(sim, node, executor=replace(executor, in_flight=rest, recurring=recurring))
     if should_report:
+        result = OperationResult(
+            request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation
+        )
         sim.emit(events.OperationCompleted(result), node)
     _start_next(sim, node, request.resource)
 
 
-def _update_recurring(sim: Simulation, node: str, flight: InFlightOperation, result: OperationResult) -> bool:
-    """Store a recurring operation's result and schedule its next run; return whether the result has changed."""
-    executor = get_executor(sim, node)
-    if executor is None:
-        return False
-    request = result.request
-    old = executor.recurring.get(request.name)
-    if flight.repeat and old is None:  # The operation was canceled while it ran.
-        return False
-    is_unchanged = old is not None and flight.repeat and (old.rc, old.status) == (result.rc, result.status)
+def _schedule_next_run(sim: Simulation, node: str, flight: InFlightOperation, exec_ms: int) -> int:
+    """Schedule the next run of a recurring operation that has just ended, and return the event number."""
+    request = flight.request
     if flight.is_volatile or _is_outdated(sim, node, flight):
         # The next result may differ without a further change, so that run must not be skipped.
-        timer = sim.schedule(request.interval, events.MonitorDue(request.name), node)
-    else:
-        timer = _schedule_recurring(sim, node, request, result.exec_ms)
-    monitor = RecurringMonitor(request, timer, result.rc, result.status, result.reason, flight.started_at)
-    update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: monitor}))
-    return not is_unchanged
+        return sim.schedule(request.interval, events.MonitorDue(request.name), node)
+    return _schedule_recurring(sim, node, request, exec_ms)
 
 
 def _is_outdated(sim: Simulation, node: str, flight: InFlightOperation) -> bool:
@@ -395,8 +393,10 @@ def on_recurring_due(sim: Simulation, event: ScheduledEvent[events.MonitorDue]) 
 def _start_next(sim: Simulation, node: str, resource: str) -> None:
     """Start the operation that has waited longest for this resource."""
     executor = get_executor(sim, node)
-    waiting = next((request for request in executor.queue if request.resource == resource), None) if executor else None
-    if executor and waiting and resource not in executor.in_flight:
+    if executor is None or not executor.queue:
+        return
+    waiting = next((request for request in executor.queue if request.resource == resource), None)
+    if waiting and resource not in executor.in_flight:
         rest = tuple(request for request in executor.queue if request is not waiting)
         update_stack(sim, node, executor=replace(executor, queue=rest))
         _begin_operation(sim, node, waiting)

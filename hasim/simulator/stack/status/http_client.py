@@ -110,8 +110,10 @@ def _get_response(sim: Simulation, website: Website | None, last: ClientResponse
 
 def find_last_response(sim: Simulation) -> ClientResponse | None:
     """Return the response that the client last received, if it has found a website."""
-    pending = (event.data for event in sim.list_events())
-    return next((data.last for data in pending if isinstance(data, events.ClientRequestDue)), None)
+    for event in sim.list_events():
+        if type(event.data) is events.ClientRequestDue:
+            return event.data.last
+    return None
 
 
 def probe_website(sim: Simulation) -> ClientResponse | None:
