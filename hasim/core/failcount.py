@@ -168,10 +168,11 @@ def index_failure_nodes(cluster: WorkingSet) -> dict[Primitive, list[Node]]:
     texts = [(node, text) for node, text in names.items() if text]
     if not texts:
         return {}
+    everything = " ".join(names.values())
     index: dict[Primitive, list[Node]] = {}
     for leaf in cluster.leaves():
         literal_start, _, _ = get_failure_name(leaf).partition(".")
-        if nodes := [node for node, text in texts if literal_start in text]:
+        if literal_start in everything and (nodes := [node for node, text in texts if literal_start in text]):
             index[leaf] = nodes
     return index
 

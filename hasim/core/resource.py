@@ -13,9 +13,9 @@ Corresponds to `pcmk_resource_t` in Pacemaker.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib.element import Element
 from hasim.core.cib.score import INFINITY
@@ -78,6 +78,8 @@ class Resource:
     blocked: bool = False
     """Whether recovery must wait for an administrator, as after a failed stop without fencing."""
     failed: bool = False
+    has_stop_request: bool = False
+    """Whether unpacking has requested a stop on any node."""
     stop_if_failed: bool = False
     """Whether a failure requires the resource to be stopped, and possibly restarted."""
     failure_ignored: bool = False
@@ -200,8 +202,7 @@ class Resource:
 
     def leaves(self) -> Iterator[Primitive]:
         """Iterate over the primitives in this resource, depth first."""
-        for child in self.children:
-            yield from child.leaves()
+        return iter(list_leaves(self.children))
 
     def walk(self) -> Iterator[Resource]:
         """Iterate over this resource and its descendants."""
@@ -287,6 +288,8 @@ class Primitive(Resource):
     """The (name, interval) pairs that several operations share."""
     parameters_on: dict[Node | None, dict[str, str]] = field(default_factory=dict)
     """A cache of the instance attributes by node."""
+    derived: dict[Hashable, Any] | None = None
+    """Results that depend only on the definition and outlive the run, or None. See `scheduler.definitions`."""
     utilization: dict[str, int] = field(default_factory=dict)
     is_remote_connection: bool = False
     """Whether this is an ``ocf:pacemaker:remote`` resource, which connects to a remote or guest node."""
@@ -328,7 +331,7 @@ class Primitive(Resource):
         return self.agent_class, self.provider, self.type
 
     def leaves(self) -> Iterator[Primitive]:
-        yield self
+        return iter((self,))
 
     def is_active(self, *, fully: bool = False) -> bool:
         """Return whether the primitive is active. A cleanly offline node counts only if the resource is unmanaged."""
@@ -430,3 +433,14 @@ class Bundle(Resource):
                 if node.online and not node.unclean:
                     return node
         return next(iter(hosts), None)
+
+
+def list_leaves(resources: list[Resource]) -> list[Primitive]:
+    """Return the primitives in some resources, depth first."""
+    leaves: list[Primitive] = []
+    for resource in resources:
+        if isinstance(resource, Primitive):
+            leaves.append(resource)
+        else:
+            leaves += list_leaves(resource.children)
+    return leaves

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import field
+from functools import lru_cache
 
 from hasim.core.cib.element import Element
 from hasim.util.value_class import value_class
@@ -62,11 +63,16 @@ class HistoryEntry:
     @property
     def expected_rc(self) -> int:
         """The exit status that the scheduler expected, or -1 if the entry does not record it."""
-        # A transition key has the form ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
-        try:
-            return int(self.transition_key.split(":")[2])
-        except IndexError, ValueError:
-            return -1
+        return _read_expected_rc(self.transition_key)
+
+
+@lru_cache(maxsize=4096)
+def _read_expected_rc(transition_key: str) -> int:
+    # A transition key has the form ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
+    try:
+        return int(transition_key.split(":")[2])
+    except IndexError, ValueError:
+        return -1
 
 
 _NAMED = frozenset(

@@ -76,6 +76,7 @@ def schedule(
     policy: VersionPolicy = PACEMAKER_3_0,
     zone: tzinfo = UTC,
     sanitized: bool = False,
+    keep_scores: bool = True,
 ) -> Decision:
     """Compute the placement of all resources and the transition that achieves it.
 
@@ -95,6 +96,8 @@ def schedule(
         The time zone of rule dates that have no offset.
     sanitized : bool, default False
         Whether to ignore changes to private parameters, as ``crm_simulate`` does.
+    keep_scores : bool, default True
+        Whether to list the allocation scores in `Decision.scores`.
 
     Returns
     -------
@@ -102,6 +105,7 @@ def schedule(
         The scores, actions, and transition graph.
     """
     cluster = unpack_cluster(cib, now, explain=explain, policy=policy, zone=zone)
+    cluster.keeps_scores = keep_scores
     return decide(cluster, sanitized=sanitized)
 
 

@@ -77,10 +77,21 @@ def _get_launcher_name(node: Node) -> str:
 
 def _add_rows(plan: ActionPlan, resource: Resource, rows: list[ResourceRow]) -> None:
     if isinstance(resource, Primitive):
-        rows.extend(_RowBuilder(plan, resource).build_rows())
+        if not _is_left_alone(plan, resource):
+            rows.extend(_RowBuilder(plan, resource).build_rows())
         return
     for child in _iter_children(resource):
         _add_rows(plan, child, rows)
+
+
+def _is_left_alone(plan: ActionPlan, resource: Primitive) -> bool:
+    """Return whether a resource stays started with nothing to do, as most resources of a large cluster do."""
+    if not resource.role is resource.next_role is Role.STARTED or resource in plan.reloading:
+        return False
+    for action in resource.actions:  # noqa: SIM110  A generator would double the time.
+        if action.required or action.node is None or action.task == "migrate_from":
+            return False
+    return True
 
 
 def _iter_children(resource: Resource) -> Iterator[Resource]:

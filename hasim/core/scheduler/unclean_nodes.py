@@ -66,6 +66,7 @@ def _is_newly_unclean(node: Node) -> bool:
 
 def request_stop(cluster: WorkingSet, resource: Primitive, node: Node) -> None:
     """Request a stop of `resource` on `node`, and the fencing of the node if the stop cannot be run there."""
+    resource.has_stop_request = True
     cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOP, resource, node))
     if resource.managed and not node.online and not node.unclean and not is_unstarted_guest(node):
         request_fencing(cluster, node, ActionReason(ReasonKind.STOP_UNRUNNABLE))

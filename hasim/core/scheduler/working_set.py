@@ -3,7 +3,7 @@
 Corresponds to `pcmk_scheduler_t` in Pacemaker.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 
@@ -15,7 +15,7 @@ from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import natural_key
 from hasim.core.constraints import Colocation, Location, OrderingConstraint, Ticket, TicketConstraint
 from hasim.core.node import Node
-from hasim.core.resource import Primitive, Resource
+from hasim.core.resource import Primitive, Resource, list_leaves
 from hasim.core.roles import OnFail
 from hasim.core.scheduler.diagnostics import Diagnostic
 from hasim.core.scheduler.reason import ActionReason
@@ -96,9 +96,9 @@ class ResourceHistory:
 
     node: Node
     element: Element
-    operations: list[HistoryEntry]
+    operations: Sequence[HistoryEntry]
     """The history entries in document order."""
-    sorted_operations: list[HistoryEntry]
+    sorted_operations: Sequence[HistoryEntry]
     """The history entries in chronological order."""
     resource: Primitive | None = None
     """The resource that the history belongs to."""
@@ -134,6 +134,8 @@ class WorkingSet:
     """The release-specific options for interpreting the CIB."""
     explain: bool = False
     """Whether to record the causes of each score."""
+    keeps_scores: bool = True
+    """Whether to fill `records`."""
     quorate: bool = False
     dc_uuid: str = ""
 
@@ -213,9 +215,8 @@ class WorkingSet:
         return self.by_id.get(name) or self.by_history_name.get(name)
 
     def leaves(self) -> Iterator[Primitive]:
-        """Yield all primitives, in list order."""
-        for resource in self.resources:
-            yield from resource.leaves()
+        """Iterate over all primitives, in list order."""
+        return iter(list_leaves(self.resources))
 
     @property
     def recheck_by(self) -> int | None:

@@ -18,6 +18,7 @@ from hasim.core.scheduler.actions.recurring import cancel_action
 from hasim.core.scheduler.actions.requested import clear_failcount
 from hasim.core.scheduler.actions.unfencing import trigger_unfencing
 from hasim.core.scheduler.configured_operations import find_operation
+from hasim.core.scheduler.definitions import cache_by_definition
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
 from hasim.core.scheduler.history.digest import compute_parameter_digest
 from hasim.core.scheduler.history.parameter_changes import (
@@ -100,7 +101,11 @@ def _compare_history(plan: ActionPlan, resource: Primitive, node: Node, history:
 
 def _has_agent_changed(resource: Primitive, history: Element) -> bool:
     recorded = history.attributes
-    return resource.agent != (recorded.get("class", ""), recorded.get("provider", ""), recorded.get("type", ""))
+    return (
+        resource.type != recorded.get("type", "")
+        or resource.agent_class != recorded.get("class", "")
+        or resource.provider != recorded.get("provider", "")
+    )
 
 
 def _compare_operation(plan: ActionPlan, resource: Primitive, node: Node, operation: HistoryEntry) -> None:
@@ -188,6 +193,23 @@ def _is_configured(resource: Primitive, task: str, interval: int) -> bool:
 
 def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
     """Compare the parameter digests recorded for an operation with those of the current configuration."""
+    if resource.derived is None or resource.is_remote_connection:
+        return _compare_digests(resource, node, operation)
+    # Without rules, the parameters are the same on every node.
+    get = operation.other.get
+    key = operation.operation, operation.interval_ms, get("op-digest"), get("op-restart-digest"), get("op-force-restart")
+    known = _get_known_comparisons(resource)
+    if key not in known:
+        known[key] = _compare_digests(resource, node, operation)
+    return known[key]
+
+
+@cache_by_definition
+def _get_known_comparisons(_: Primitive) -> dict[tuple[object, ...], DigestComparison]:
+    return {}
+
+
+def _compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) -> DigestComparison:
     values = merge_operation_parameters(resource, node, operation.operation, operation.interval_ms)
     recurring = operation.interval_ms > 0
     if has_restart_digest_changed(operation, values):

@@ -100,7 +100,12 @@ class ActionPlan:
             key = make_key(resource.id, task, interval)
         existing = self.find(resource, key, node)
         action = existing[0] if existing else self._create_action(resource, key, task, node, optional, interval)
-        self._update_optional(action, optional)
+        # An action becomes required on request, unless it is a one-time operation of an unmanaged resource.
+        is_unmanaged = resource is not None and not resource.managed
+        if is_unmanaged and action.node is not None and not action.pseudo and not action.interval:
+            action.flags |= OPTIONAL
+        elif not optional:
+            action.flags &= ~OPTIONAL
         self.update_runnable(action)
         return action
 
@@ -125,15 +130,6 @@ class ActionPlan:
             resource.actions.append(action)
         self._index.setdefault((resource, key), []).append(action)
         return action
-
-    def _update_optional(self, action: Action, optional: bool) -> None:
-        """Make an action required on request, unless it is a one-time operation of an unmanaged resource."""
-        resource = action.resource
-        is_unmanaged = resource is not None and not resource.managed
-        if is_unmanaged and action.node is not None and not action.pseudo and not action.interval:
-            action.flags |= OPTIONAL
-        elif not optional:
-            action.flags &= ~OPTIONAL
 
     # Runnability
 

@@ -39,7 +39,8 @@ def create_probes(plan: ActionPlan) -> None:
         if not node.online or node.unclean or not node.probes_allowed:
             continue
         for resource in plan.cluster.resources:
-            _probe(plan, resource, node)
+            if node not in resource.known_on or not isinstance(resource, Primitive):
+                _probe(plan, resource, node)
 
 
 def _probe(plan: ActionPlan, resource: Resource, node: Node) -> bool:

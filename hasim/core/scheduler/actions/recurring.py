@@ -19,6 +19,7 @@ from hasim.core.scheduler.actions.flags import (
     RUNNABLE,
     UNRUNNABLE_FIRST_BLOCKS,
 )
+from hasim.core.scheduler.definitions import cache_by_definition
 from hasim.core.scheduler.history.result_codes import AgentStatus
 
 if TYPE_CHECKING:
@@ -42,6 +43,7 @@ class RecurringOperation:
     role: Role
 
 
+@cache_by_definition
 def list_recurring_operations(resource: Primitive) -> list[RecurringOperation]:
     """Return the recurring operations of a resource in document order.
 

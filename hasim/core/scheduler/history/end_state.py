@@ -3,7 +3,6 @@
 Corresponds to `process_rsc_state` in Pacemaker.
 """
 
-from hasim.core.node import Node
 from hasim.core.resource import Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban
@@ -19,7 +18,11 @@ def finalize_state(state: HistoryState) -> None:
     """Determine whether the resource is active or failed on the node, and apply its failure policy."""
     resource, node, cluster = state.resource, state.history.node, state.resource.cluster
     if resource.role is not Role.UNKNOWN:
-        _mark_known(resource, node)
+        # No probe is needed on the node. What is known of an anonymous instance also holds for its clone.
+        ancestor: Resource | None = resource
+        while ancestor is not None:
+            ancestor.known_on.add(node)
+            ancestor = None if ancestor.unique else ancestor.parent
     active = resource.role > Role.STOPPED
     if active and not node.online and not node.maintenance and resource.managed:
         _fence_offline_node(state)
@@ -40,7 +43,7 @@ def finalize_state(state: HistoryState) -> None:
         # A stopped instance gives up the instance number under which it was recorded.
         cluster.by_history_name.pop(resource.history_name, None)
         resource.history_name = None
-    else:
+    elif resource.has_stop_request:
         cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
     # The resource has left the source of an unfinished migration, but is still active on the target.
     if resource.partial_source is node and resource.partial_target is not None:
@@ -67,14 +70,6 @@ def _fence_offline_node(state: HistoryState) -> None:
         node.remote_state_unknown = True
         kind = ReasonKind.REMOTE_ACTIVE
     request_fencing(cluster, node, ActionReason(kind, resource.id))
-
-
-def _mark_known(resource: Resource, node: Node) -> None:
-    """Record that no probe is needed on the node. What is known of an anonymous instance also holds for its clone."""
-    ancestor: Resource | None = resource
-    while ancestor is not None:
-        ancestor.known_on.add(node)
-        ancestor = None if ancestor.unique else ancestor.parent
 
 
 def _apply_on_fail(state: HistoryState, on_fail: OnFail) -> None:

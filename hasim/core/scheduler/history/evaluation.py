@@ -71,7 +71,8 @@ class HistoryState:
 
 def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
     """Update the history state with one history entry."""
-    if not _affects_state(state.cluster, operation) or operation.status not in _KNOWN_STATUSES:
+    is_recorded_task = operation.operation in RECORDED_TASKS or _affects_old_cluster(state.cluster, operation)
+    if not is_recorded_task or operation.status not in _KNOWN_STATUSES:
         return
     if not 0 <= operation.rc <= 255 and not state.cluster.policy.takes_any_exit_status:
         return
@@ -96,10 +97,8 @@ def unpack_operation(state: HistoryState, operation: HistoryEntry) -> None:
         _handle_failure(state, result)
 
 
-def _affects_state(cluster: WorkingSet, operation: HistoryEntry) -> bool:
-    """Return whether an entry counts. A cluster older than 3.0 also reacts to a recurring operation of any name."""
-    if operation.operation in RECORDED_TASKS:
-        return True
+def _affects_old_cluster(cluster: WorkingSet, operation: HistoryEntry) -> bool:
+    """Return whether an entry counts because a cluster older than 3.0 reacts to a recurring operation of any name."""
     return operation.interval_ms > 0 and cluster.cib.feature_set < _PACEMAKER_3_FEATURE_SET
 
 
@@ -109,8 +108,10 @@ def _affects_state(cluster: WorkingSet, operation: HistoryEntry) -> bool:
 def _check_expiry(state: HistoryState, operation: HistoryEntry) -> bool:
     """Return whether an entry is older than failure-timeout, and request that expired fail counts be cleared."""
     resource, node = state.resource, state.history.node
-    expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
     is_last_failure = operation.id.endswith("_last_failure_0")
+    if not resource.failure_timeout and not is_last_failure:
+        return False
+    expired = _is_past_failure_timeout(resource, operation) and not _is_exempt_from_expiry(resource, operation)
     if expired:
         has_stored_count = apply_failure_timeout(resource, node, effective=False, entry=operation).count != 0
         if has_stored_count:

@@ -34,6 +34,7 @@ from hasim.util.value_class import value_class
 class _Entries:
     """What an ``lrm_resource`` element says by itself. `operations` are in document order."""
 
+    element: Element
     name: str
     operations: tuple[HistoryEntry, ...]
     by_age: tuple[HistoryEntry, ...]
@@ -148,12 +149,18 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
     lrm_resources = state.find("lrm", "lrm_resources")
     if lrm_resources is None:
         return
-    histories = lrm_resources.all("lrm_resource")
-    for element in histories:
-        _read_history(cluster, builder, node, element)
-    for element in histories:
-        if "container" in element.attributes:
-            _link_orphan_to_launcher(cluster, element)
+    histories, launched = _list_histories(lrm_resources)
+    for entries in histories:
+        _read_history(cluster, builder, node, entries)
+    for element in launched:
+        _link_orphan_to_launcher(cluster, element)
+
+
+@cache_by_identity(64)
+def _list_histories(lrm_resources: Element) -> tuple[list[_Entries], list[Element]]:
+    """Return the histories of a node, and the elements of those that name a launcher."""
+    elements = lrm_resources.all("lrm_resource")
+    return list(map(_read_entries, elements)), [element for element in elements if "container" in element.attributes]
 
 
 def _link_orphan_to_launcher(cluster: WorkingSet, element: Element) -> None:
@@ -172,14 +179,13 @@ def find_state_node(cluster: WorkingSet, state: Element) -> Node | None:
     return cluster.node(state.id) or cluster.node(state.get("uname") or "")
 
 
-def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, element: Element) -> None:
+def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, entries: _Entries) -> None:
     """Match an ``lrm_resource`` element to a resource, or to a new orphan, and evaluate its operations."""
-    entries = _read_entries(element)
-    name, operations = entries.name, entries.operations
+    element, name, operations = entries.element, entries.name, entries.operations
     locked = cluster.options.shutdown_lock and read_lock_time(element) > 0
     if not name or not (operations or locked):
         return
-    history = ResourceHistory(node, element, list(operations), list(entries.by_age))
+    history = ResourceHistory(node, element, operations, entries.by_age)
     cluster.histories.append(history)
     resource = _find_history_owner(cluster, builder, node, name)
     if resource is None:
@@ -189,7 +195,9 @@ def _read_history(cluster: WorkingSet, builder: ResourceBuilder, node: Node, ele
         if resource is None:
             return
     history.resource = resource
-    _record_history_name(cluster, resource, name)
+    if name != resource.id:
+        resource.history_name = name
+        cluster.by_history_name.setdefault(name, resource)
     if cluster.options.shutdown_lock:
         read_lock(cluster, resource, node, element)
     if operations:
@@ -203,7 +211,7 @@ def _read_entries(element: Element) -> _Entries:
     active_range = find_active_range(by_age)
     recurring = find_active_recurring(by_age, *active_range)
     is_idle = len(operations) == 1 and is_negative_probe(operations[0])
-    return _Entries(element.id, tuple(operations), tuple(by_age), active_range, tuple(recurring), is_idle)
+    return _Entries(element, element.id, tuple(operations), tuple(by_age), active_range, tuple(recurring), is_idle)
 
 
 def read_entry(element: Element) -> HistoryEntry:
@@ -219,6 +227,8 @@ def read_entry(element: Element) -> HistoryEntry:
 def _find_history_owner(cluster: WorkingSet, builder: ResourceBuilder, node: Node, name: str) -> Primitive | None:
     """Return the configured resource that a history called `name` on `node` belongs to."""
     resource = cluster.resource(name)
+    if isinstance(resource, Primitive) and resource.parent is None:
+        return resource
     base_id = _INSTANCE_SUFFIX.sub("", name) if ":" in name else name
     if resource is None:
         # The history of an anonymous clone has no instance number, or one that may no longer exist.
@@ -257,12 +267,6 @@ def _create_orphan(cluster: WorkingSet, builder: ResourceBuilder, element: Eleme
     return resource
 
 
-def _record_history_name(cluster: WorkingSet, resource: Primitive, name: str) -> None:
-    if name != resource.id:
-        resource.history_name = name
-        cluster.by_history_name.setdefault(name, resource)
-
-
 def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: ResourceHistory, entries: _Entries) -> None:
     """Determine the state of `resource` on a node by evaluating its recorded operations from oldest to newest."""
     # Each node is evaluated from scratch, and the resource ends up with its highest role on any node.
@@ -281,7 +285,8 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     target_role = resource.target_role
     if target_role is not Role.UNKNOWN and (resource.next_role is Role.UNKNOWN or target_role < resource.next_role):
         resource.next_role = target_role
-    resource.role = max(resource.role, role_elsewhere)
+    if role_elsewhere > resource.role:
+        resource.role = role_elsewhere
 
 
 def _record_recurring(cluster: WorkingSet, resource: Primitive, node: Node, active: Iterable[HistoryEntry]) -> None:

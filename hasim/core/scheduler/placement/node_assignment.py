@@ -75,7 +75,7 @@ def _use_capacity(resource: Resource, node: Node, sign: int) -> None:
 
 def record_table(resource: Resource, function: str) -> None:
     """Record a resource's scores for ``crm_simulate -s``, unless the resource was removed."""
-    if resource.removed:
+    if resource.removed or not resource.cluster.keeps_scores:
         return
     records = resource.cluster.records
     for entry in resource.scores.sort_by_node():

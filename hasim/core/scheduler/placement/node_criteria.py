@@ -28,14 +28,19 @@ def check_thresholds(cluster: WorkingSet) -> None:
     """Ban resources from nodes where they have reached migration-threshold or are excluded by exclusive discovery."""
     any_exclusive = any(resource.exclusive_discovery for top in cluster.resources for resource in top.walk())
     failure_nodes = index_failure_nodes(cluster)
+    # The primitives that may have failures, by top-level resource.
+    failed: dict[Resource, list[Primitive]] = {}
+    for leaf in cluster.leaves():
+        if leaf.launched or leaf in failure_nodes:
+            failed.setdefault(leaf.bundle or leaf.top, []).append(leaf)
     for node in cluster.nodes:
         has_failures = any(is_fail_count(name) for name in node.attributes)
         if not has_failures and not any_exclusive:
             continue
-        for resource in cluster.resources:
+        for resource in cluster.resources if any_exclusive else failed:
             if has_failures:
-                for leaf in resource.leaves():
-                    if leaf.launched or node in failure_nodes.get(leaf, ()):
+                for leaf in failed.get(resource, ()):
+                    if leaf.launched or node in failure_nodes[leaf]:
                         _check_threshold(leaf, node)
             if any_exclusive:
                 _check_discovery(resource, node)

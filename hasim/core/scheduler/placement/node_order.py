@@ -29,7 +29,7 @@ def sort_by_preference(
             return _compare_balanced(left, right, current)
 
         return sorted(entries, key=cmp_to_key(compare))
-    return sorted(entries, key=lambda entry: (-get_usable_score(entry), *_get_tiebreakers(entry, current)))
+    return sorted(entries, key=lambda entry: (-get_usable_score(entry), _get_tiebreakers(entry, current)))
 
 
 def find_tied_nodes(

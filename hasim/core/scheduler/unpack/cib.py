@@ -23,6 +23,7 @@ from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.constraints import Ticket
+from hasim.core.resource import list_leaves
 from hasim.core.scheduler.history.status import find_state_node, unpack_histories
 from hasim.core.scheduler.unpack.node_state import unpack_node_state
 from hasim.core.scheduler.unpack.nodes import unpack_nodes
@@ -93,7 +94,7 @@ _list_elements = select_elements(lambda _: True)
 
 def charge_cluster(cluster: WorkingSet) -> None:
     """Count one scheduler run as work. The size is the number of resource-node pairs and configuration elements."""
-    pairs = len(cluster.nodes) * sum(1 for _ in cluster.leaves())
+    pairs = len(cluster.nodes) * len(list_leaves(cluster.resources))
     charge_work(1_000, per_size=60, size=pairs + len(_list_elements(cluster.cib.configuration)))
 
 

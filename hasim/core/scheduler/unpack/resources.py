@@ -17,6 +17,7 @@ from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive, Requires, Role
+from hasim.core.scheduler.definitions import KnownDefinitions
 from hasim.core.scheduler.remote import add_remote_nodes, is_connection, link_connection
 from hasim.core.scheduler.resource_attributes import build_rule_context, get_parameters, read_meta_attributes
 from hasim.core.scheduler.unpack.bundle import make_bundle
@@ -74,7 +75,7 @@ def unpack_resources(cluster: WorkingSet) -> ResourceBuilder:
     # A cluster that never fences a node never unfences one either.
     wants_unfencing = _uses_unfencing(cluster.cib.resources) or _uses_unfencing(cluster.cib.rsc_defaults)
     cluster.unfencing_used = wants_unfencing and cluster.options.fencing_enabled
-    builder = ResourceBuilder(cluster, templates)
+    builder = ResourceBuilder(cluster, KnownDefinitions(cluster), templates)
     implied = add_remote_nodes(cluster)
     for element in (*cluster.cib.resources.all(*RESOURCE_TAGS), *implied):
         resource = builder.make(element)
@@ -116,6 +117,7 @@ class ResourceBuilder:
     """A builder that creates resources from their XML elements."""
 
     cluster: WorkingSet
+    definitions: KnownDefinitions
     templates: dict[str, Element] = field(default_factory=dict)
 
     def make(
@@ -143,24 +145,40 @@ class ResourceBuilder:
         self, element: Element, parent: Resource | None, instance: int | None, removed: bool
     ) -> Primitive | None:
         """Create a primitive. Return None if its template is unknown, or if it must be promotable but is not OCF."""
+        name = _format_id(element, instance)
+        primitive: Primitive | None
+        if (fields := self.definitions.find_fields(element, parent, instance)) is not None:
+            primitive = Primitive(self.cluster, name, element, parent, instance=instance, removed=removed, **fields)
+            primitive.meta = dict(primitive.meta)
+        elif (primitive := self._read_primitive(name, element, parent, instance, removed)) is None:
+            return None
+        self._register(primitive)
+        if primitive.is_remote_connection:
+            self._read_connection_options(primitive)
+        if primitive.is_fence_device:
+            self.cluster.has_fence_device = True
+        return primitive
+
+    def _read_primitive(
+        self, name: str, element: Element, parent: Resource | None, instance: int | None, removed: bool
+    ) -> Primitive | None:
+        """Read the fields in `DEFINED_FIELDS`, which later runs reuse."""
         expanded = self.expand(element)
         if expanded is None or _cannot_be_promoted(expanded, parent):
             return None
-        primitive = Primitive(self.cluster, _format_id(expanded, instance), expanded, parent, instance=instance)
+        primitive = Primitive(self.cluster, name, expanded, parent, instance=instance)
         primitive.agent_class = expanded.get("class") or ""
         primitive.provider = expanded.get("provider") or ""
         primitive.type = expanded.get("type") or ""
         primitive.removed = removed
         primitive.is_remote_connection = is_connection(expanded)
         self._read_operations(primitive)
-        self.set_up(primitive)
-        if primitive.is_remote_connection:
-            self._read_connection_options(primitive)
+        _read_settings(primitive)
         if expanded.first("utilization") is not None:
             utilization = unpack_nvpairs(expanded, "utilization", build_rule_context(primitive))
             primitive.utilization = {name: parse_integer(value) or 0 for name, value in utilization.items()}
-        if primitive.is_fence_device:
-            self.cluster.has_fence_device = True
+        if expanded is element:
+            self.definitions.add(primitive)
         return primitive
 
     def _read_connection_options(self, connection: Primitive) -> None:
@@ -278,23 +296,31 @@ class ResourceBuilder:
 
     def set_up(self, resource: Resource) -> None:
         """Read the options common to all kinds of resources, fill the score table, and register the resource's id."""
-        cluster = self.cluster
-        if isinstance(resource.parent, Clone):
-            instances = resource.parent.children  # All instances have the same meta-attributes.
-            resource.meta = dict(instances[0].meta) if instances else read_meta_attributes(resource)
-            resource.meta["clone-max"] = str(resource.parent.clone_max)
-        else:
-            resource.meta = read_meta_attributes(resource)
-        _read_options(resource)
-        top = resource.top
-        if top is not resource:
-            resource.unique = top.unique
+        _read_settings(resource)
+        self._register(resource)
+
+    def _register(self, resource: Resource) -> None:
+        cluster, scores = self.cluster, resource.scores
         # In an opt-in cluster, the table stays empty until a location constraint adds a node.
         if cluster.options.symmetric:
             for node in cluster.nodes:
                 if node.default_entry.discovery is not ResourceDiscovery.NEVER:
-                    resource.scores[node] = node.default_entry.copy()
+                    scores[node] = node.default_entry.copy()
         cluster.by_id.setdefault(resource.id, resource)
+
+
+def _read_settings(resource: Resource) -> None:
+    """Read the meta-attributes of a resource, and the options among them."""
+    if isinstance(resource.parent, Clone):
+        instances = resource.parent.children  # All instances have the same meta-attributes.
+        resource.meta = dict(instances[0].meta) if instances else read_meta_attributes(resource)
+        resource.meta["clone-max"] = str(resource.parent.clone_max)
+    else:
+        resource.meta = read_meta_attributes(resource)
+    _read_options(resource)
+    top = resource.top
+    if top is not resource:
+        resource.unique = top.unique
 
 
 def _cannot_be_promoted(primitive: Element, parent: Resource | None) -> bool:

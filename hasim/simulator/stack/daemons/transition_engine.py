@@ -146,14 +146,14 @@ _cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {
 
 
 def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
-    """Call :func:`hasim.core.scheduler.decision.schedule` with caching. The result must not be modified."""
+    """Call :func:`hasim.core.scheduler.decision.schedule` with caching and without scores. Do not modify the result."""
     key = cib.version, now, zone
     if cached := _cache.get(key):
         cached_cib, decision = cached
         if cached_cib == cib:  # Different CIBs can have the same version.
             charge_cluster(decision.cluster)  # The work that is counted must not depend on earlier sessions.
             return decision
-    decision = schedule(cib, now, zone=zone)
+    decision = schedule(cib, now, zone=zone, keep_scores=False)
     if len(decision.actions) < LARGE_DECISION_ACTIONS:
         _cache[key] = cib, decision
         _forget_old_decisions()

@@ -1,0 +1,113 @@
+"""What is known about a primitive from its configuration alone, kept from one scheduler run to the next.
+
+Most runs follow a change of the status or of one resource, so nearly all primitives are defined as before. A
+definition with a rule or a reference can depend on anything, and is read again in every run.
+"""
+
+from collections.abc import Callable, Hashable
+from functools import wraps
+from typing import Any, Final, NamedTuple
+
+from hasim.core.cib.element import Element
+from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.tree_search import select_elements
+from hasim.core.resource import Clone, Primitive, Resource
+from hasim.core.scheduler.version_policy import VersionPolicy
+from hasim.core.scheduler.working_set import WorkingSet
+
+MAX_DEFINITIONS: Final = 2000
+"""The number of remembered primitives and instances at which all are forgotten."""
+MAX_SETTINGS: Final = 4
+"""The number of different cluster options and defaults for which definitions are remembered."""
+MAX_RESULTS: Final = 64
+"""The number of results of `cache_by_definition` at which those of a primitive are forgotten."""
+
+DEFINED_FIELDS: Final = (
+    *("agent_class", "provider", "type", "is_remote_connection", "operations", "operation_by_key", "ambiguous"),
+    *("meta", "priority", "stickiness", "migration_threshold", "failure_timeout", "multiple_active", "critical"),
+    *("allow_migrate", "allow_unhealthy_nodes", "managed", "maintenance", "target_role", "next_role", "requires"),
+    *("unique", "utilization", "derived"),
+)
+"""The fields of a new primitive that its definition decides. Of these, a run may change only `meta` in place."""
+
+_select_variable = select_elements(
+    lambda element: element.tag == "rule" or "id-ref" in element.attributes or "template" in element.attributes
+)
+
+
+class _Definition(NamedTuple):
+    """A primitive's element, the group or clone around it, and the values of `DEFINED_FIELDS`."""
+
+    element: Element
+    place: object
+    fields: dict[str, Any]
+
+
+type _Definitions = dict[tuple[int, int | None], _Definition]
+"""Definitions by the `id` of their element and their instance number."""
+_get_known: Callable[[VersionPolicy], list[tuple[object, _Definitions]]] = cache_by_identity(4)(lambda _: [])
+
+
+class KnownDefinitions:
+    """The primitives that earlier runs have read with the same cluster options and defaults as `cluster` has."""
+
+    def __init__(self, cluster: WorkingSet) -> None:
+        cib = cluster.cib
+        self._definitions: _Definitions | None = None
+        if _select_variable(cib.rsc_defaults) or _select_variable(cib.op_defaults):
+            return
+        defaults = cib.rsc_defaults, cib.op_defaults, has_legacy_schema(cib)
+        settings = cluster.options, cluster.unfencing_used, defaults
+        known = _get_known(cluster.policy)
+        self._definitions = next((definitions for other, definitions in known if other == settings), None)
+        if self._definitions is None:
+            self._definitions = {}
+            known[:] = [(settings, self._definitions), *known[: MAX_SETTINGS - 1]]
+
+    def find_fields(self, element: Element, parent: Resource | None, instance: int | None) -> dict[str, Any] | None:
+        """Return the `DEFINED_FIELDS` of a primitive, or None if it must be read."""
+        known = self._definitions.get((id(element), instance)) if self._definitions else None
+        return known.fields if known is not None and known.place == _describe_place(parent) else None
+
+    def add(self, primitive: Primitive) -> None:
+        """Remember a primitive that has just been read, unless its definition can change by itself."""
+        if self._definitions is None or primitive.removed or primitive.bundle is not None:
+            return
+        if _select_variable(primitive.top.element):
+            return
+        if len(self._definitions) >= MAX_DEFINITIONS:
+            self._definitions.clear()
+        primitive.derived = {}
+        fields = {name: getattr(primitive, name) for name in DEFINED_FIELDS} | {"meta": dict(primitive.meta)}
+        place = _describe_place(primitive.parent)
+        self._definitions[id(primitive.element), primitive.instance] = _Definition(primitive.element, place, fields)
+
+
+def _describe_place(parent: Resource | None) -> object:
+    """Return everything that a primitive inherits from. The size of a clone can depend on the number of nodes."""
+    if parent is None:
+        return None
+    top = parent.top
+    return top.element, top.clone_max if isinstance(top, Clone) else None
+
+
+def cache_by_definition[*Arguments, Value](
+    function: Callable[[Primitive, *Arguments], Value],
+) -> Callable[[Primitive, *Arguments], Value]:
+    """Memoize a function of a primitive's definition and of hashable arguments. Callers must not change the result."""
+
+    @wraps(function)
+    def recall(resource: Primitive, *arguments: *Arguments) -> Value:
+        derived = resource.derived
+        if derived is None:
+            return function(resource, *arguments)
+        key: Hashable = function, arguments
+        value: Value | None = derived.get(key)
+        if value is None:
+            if len(derived) >= MAX_RESULTS:
+                derived.clear()
+            value = derived[key] = function(resource, *arguments)
+        return value
+
+    return recall
