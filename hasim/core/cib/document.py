@@ -97,7 +97,11 @@ class Cib:
     def version(self) -> tuple[int, int, int]:
         """The tuple (admin_epoch, epoch, num_updates), which is greater for a newer document."""
         get = self.root.attributes.get
-        return _parse_count(get("admin_epoch", "")), _parse_count(get("epoch", "")), _parse_count(get("num_updates", ""))
+        return (
+            _parse_count(get("admin_epoch", "")),
+            _parse_count(get("epoch", "")),
+            _parse_count(get("num_updates", "")),
+        )
 
     @cached_property
     def feature_set(self) -> tuple[int, ...]:

@@ -5,9 +5,9 @@ report. Each step is replayed when its samples are first needed. `StateSample.do
 downtime that all tables, texts and plots use.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, replace
 from itertools import chain
 from operator import attrgetter, is_
 from typing import Final, NamedTuple
@@ -21,6 +21,7 @@ from hasim.replay.history.node_states import NodeStateReader, extract_node_facts
 from hasim.replay.log.inputs import RunAction, SessionInput
 from hasim.replay.log.steps import Step, apply_within_budget
 from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.machine_memo import MachineMemo, has_same_settings
 from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
@@ -35,15 +36,17 @@ from hasim.simulator.stack.status.cluster_status import (
 )
 from hasim.simulator.stack.status.http_client import DOUBLE, OK, ClientResponse, find_last_response, probe_website
 from hasim.simulator.stack.status.service_availability import (
+    PartActivity,
     Service,
     ServicePart,
     ServicePartKind,
     ServiceState,
     ServingPrimitives,
     assess_service,
+    combine_activity,
     find_website,
     has_same_resources,
-    read_activity,
+    inspect_part,
     read_clone_max,
     read_part,
     select_required_parts,
@@ -54,7 +57,6 @@ from hasim.util.value_class import value_class
 
 MULTIPLE_ACTIVE: Final = "multiple active"
 """The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
-_read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
 _read_daemons = attrgetter("disk", "corosync", "fencer", "frozen")
 _read_hardware = attrgetter("power", "interfaces")
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
@@ -160,6 +162,8 @@ class StateSampler:
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
         self._inspections: dict[str, _Inspection] = {}
+        self._inspected_parts: dict[str, ServicePart] = {}
+        self._memos = defaultdict[str, MachineMemo[ServicePart, PartActivity | None]](lambda: MachineMemo(inspect_part))
         self._node_state_reader = NodeStateReader()
 
         # Each result below is cached with its sources, and is computed again when they change.
@@ -335,7 +339,7 @@ class StateSampler:
         # For the final state, inspect a machine again if anything but its logs and its shell has changed.
         for name, machine in step.world.machines.items():
             cached = self._inspections.get(name)
-            if cached and not _are_identical(_read_settings(cached.inspected), _read_settings(machine)):
+            if cached and not has_same_settings(cached.inspected, machine):
                 del self._inspections[name]
         last = self.sample(step.world)
         samples = [sample for sample in sim.samples if sample.time < last.time]
@@ -361,6 +365,8 @@ class StateSampler:
         # What was inspected and assessed for another configuration is no longer valid.
         if catalog != self._catalog:
             self._catalog = catalog
+            # Fence devices and other resources that exist only inside Pacemaker leave nothing to inspect.
+            self._inspected_parts = {part.id: part for part in catalog.parts if not part.agent.in_executor}
             self._inspections = {}
             self._service_sources = None
 
@@ -372,12 +378,11 @@ class StateSampler:
         if cached is not None and has_same_resources(cached.machine, machine):
             inspection = cached._replace(machine=machine)
         else:
-            # Fence devices and other resources that exist only inside Pacemaker leave nothing to inspect.
-            parts = [part for part in self._catalog.parts if not part.agent.in_executor]
-            activity = read_activity(machine, parts)
-            serving = (part for part in parts if part.id in activity.serving and part.id in self._catalog.primitives)
-            running = frozenset(part.id for part in serving if part.is_running(machine))
-            inspection = _Inspection(machine, machine, activity, running)
+            found = self._memos[machine.name].answer(machine, self._inspected_parts)
+            serving = {name: part for name, part in found.items() if part}
+            running = frozenset(name for name, part in serving.items() if part.is_running)
+            running = running.intersection(self._catalog.primitives)
+            inspection = _Inspection(machine, machine, combine_activity(machine, serving), running)
         self._inspections[machine.name] = inspection
         return inspection
 

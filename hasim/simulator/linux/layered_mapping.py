@@ -95,8 +95,38 @@ class LayeredMapping[Value](Mapping[str, Value]):
         return _merge(self).items()
 
 
-@cache_by_identity(32)
+class WatchedMapping[Value](LayeredMapping[Value]):
+    """A view of a mapping that appends each key that is looked up to `keys_read`. Any other use sets that to None."""
+
+    __slots__ = ("_mapping", "keys_read")
+
+    def __init__(self, mapping: LayeredMapping[Value]) -> None:
+        self._mapping = mapping
+        self.keys_read: list[str] | None = []
+
+    def __getattr__(self, name: str) -> Any:
+        # The inherited methods get here, because the slots of the base class are not set.
+        self.keys_read = None
+        return getattr(self._mapping, name)
+
+    def get(self, key: str, default: Any = None, /) -> Any:
+        """Return the value of a key, or `default`."""
+        if self.keys_read is not None:
+            self.keys_read.append(key)
+        return self._mapping.get(key, default)
+
+    def __contains__(self, key: object) -> bool:
+        return isinstance(key, str) and self.get(key) is not None
+
+
 def _merge(mapping: LayeredMapping[Any]) -> dict[str, Any]:
+    if isinstance(mapping, WatchedMapping):
+        mapping.keys_read = None
+    return _merge_layers(mapping)
+
+
+@cache_by_identity(32)
+def _merge_layers(mapping: LayeredMapping[Any]) -> dict[str, Any]:
     items = mapping._base.copy()
     for key in mapping._removed:
         del items[key]

@@ -256,8 +256,9 @@ class Machine:
 
     def append_to_file(self, path: str, text: str, *, now: float = 0.0) -> Machine:
         """Return a copy with text appended to a file, or the same machine if the directory is missing."""
-        directory = path.rpartition("/")[0] or "/"
-        return replace(self, files=self.files.append(path, text, now=now)) if self.files.is_dir(directory) else self
+        if path not in self.files.entries and not self.files.is_dir(path.rpartition("/")[0] or "/"):
+            return self
+        return replace(self, files=self.files.append(path, text, now=now))
 
     def without_file(self, path: str) -> Machine:
         """Return a copy without a file, or the same machine if the file is missing or cannot be removed."""

@@ -197,7 +197,13 @@ def compare_digests(resource: Primitive, node: Node, operation: HistoryEntry) ->
         return _compare_digests(resource, node, operation)
     # Without rules, the parameters are the same on every node.
     get = operation.other.get
-    key = operation.operation, operation.interval_ms, get("op-digest"), get("op-restart-digest"), get("op-force-restart")
+    key = (
+        operation.operation,
+        operation.interval_ms,
+        get("op-digest"),
+        get("op-restart-digest"),
+        get("op-force-restart"),
+    )
     known = _get_known_comparisons(resource)
     if key not in known:
         known[key] = _compare_digests(resource, node, operation)

@@ -4,10 +4,8 @@ A packaged agent is a short script that calls hasim's model of it. The cluster c
 has been changed. Any other file is run as a shell script.
 """
 
-from collections.abc import Callable
 from functools import lru_cache
 
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.linux.filesystem import FileSystem, FileType
 
 OCF_ROOT = "/usr/lib/ocf"
@@ -21,7 +19,6 @@ def format_model_call(provider: str, type_: str) -> str:
     return f'{MODEL_RUNNER} ocf:{provider}:{type_} "$@"'
 
 
-@lru_cache(maxsize=256)
 def render_agent_file(provider: str, type_: str) -> str:
     """Return the text of a packaged agent's file."""
     return (
@@ -48,15 +45,18 @@ def render_program(path: str) -> str:
 
 def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
     """Return the text of an agent that a user has written or changed, or "" if it is missing or unmodified."""
-    scripts = _get_known_scripts(files)
-    if (script := scripts.get((provider, type_))) is None:
-        entry = files.find(f"{AGENT_DIRECTORY}/{provider}/{type_}")
-        text = str(entry.content) if entry is not None and entry.kind is FileType.FILE else ""
-        script = scripts[provider, type_] = "" if text == render_agent_file(provider, type_) else text
-    return script
+    path, packaged = _describe_agent_file(provider, type_)
+    entry = files.find(path)
+    if entry is None or entry.kind is not FileType.FILE:
+        return ""
+    text = str(entry.content)
+    return "" if text == packaged else text
 
 
-_get_known_scripts: Callable[[FileSystem], dict[tuple[str, str], str]] = cache_by_identity(32)(lambda _: {})
+@lru_cache(maxsize=256)
+def _describe_agent_file(provider: str, type_: str) -> tuple[str, str]:
+    """Return the path and the packaged text of an agent's file."""
+    return f"{AGENT_DIRECTORY}/{provider}/{type_}", render_agent_file(provider, type_)
 
 
 def list_agent_scripts(files: FileSystem) -> list[str]:

@@ -15,6 +15,7 @@ from hasim.simulator.stack.agents.ocf import ERROR, EXIT_REASON_PREFIX, OK, UNIM
 from hasim.simulator.stack.agents.validation import (
     CheckRule,
     iter_failed_rules,
+    list_rules,
     merge_values,
     observe_missing_directory,
 )
@@ -255,6 +256,8 @@ class ResourceAgent:
         """Return the result of the first check that fails, or None."""
         request = call.request
         action = "probe" if call.probe else request.operation
+        if not list_rules(self.checks, action):
+            return None
         given = {name: value for name, value in call.parameters.items() if value}
         values = merge_values(self.checks, self.get_defaults(call), given, request.meta, {"#id": request.resource})
         for rule in iter_failed_rules(self.checks, action, values, call.machine):

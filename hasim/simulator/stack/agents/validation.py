@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from functools import cache
+from functools import cache, lru_cache
 
 from hasim.core.cib.value_parsing import is_true
 from hasim.data import load_table
@@ -54,6 +54,13 @@ def load_rules(name: str) -> tuple[CheckRule, ...]:
     return tuple(CheckRule(**rule) for rule in load_table("agent_checks", name)["rules"])
 
 
+@lru_cache(maxsize=1024)
+def list_rules(name: str, action: str) -> tuple[CheckRule, ...]:
+    """Return the rules in an agent's table that concern an action."""
+    rules = (rule for rule in load_rules(name) if action not in rule.skip)
+    return tuple(rule for rule in rules if not rule.only or action in rule.only)
+
+
 def merge_values(name: str, *sources: Mapping[str, str]) -> Mapping[str, str]:
     """Return the values that an agent's rules test. Later sources take precedence, and unset values are empty."""
     values = defaultdict(str, load_table("agent_checks", name).get("defaults", {}))
@@ -71,9 +78,8 @@ def iter_failed_rules(
 
     Without a machine, tests of files, programs, and users are assumed to pass.
     """
-    for rule in load_rules(name):
-        is_action_exempt = action in rule.skip or (rule.only and action not in rule.only)
-        if is_action_exempt or not _passes(rule.when, values, machine):
+    for rule in list_rules(name, action):
+        if not _passes(rule.when, values, machine):
             continue
         # A rule without requirements fails whenever it applies, unless it has a method that decides.
         if not rule.require or not _passes(rule.require, values, machine):

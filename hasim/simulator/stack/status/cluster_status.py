@@ -23,6 +23,7 @@ from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n.display import display_text
 from hasim.simulator.linux.machine import Machine
+from hasim.simulator.linux.machine_memo import MachineMemo
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.agents import find_agent, is_running
 from hasim.simulator.stack.agents.base import ResourceAgent
@@ -349,25 +350,21 @@ def _list_checks(world: World, cib: Cib) -> dict[str, _RunningCheck]:
     return known[world.stub_agents]
 
 
-_last_checked: dict[str, tuple[Machine, Mapping[str, _RunningCheck], list[str]]] = {}
-
-
 def _list_running_primitives(machine: Machine, checks: Mapping[str, _RunningCheck]) -> list[str]:
-    """Return the primitives that run on a machine. Most inputs leave most machines as they were."""
-    last = _last_checked.get(machine.name)
-    if last is not None and last[0] is machine and last[1] is checks:
-        return last[2]
-    names = []
-    for name, (agent, common, by_node) in checks.items():
-        if agent is not None and not agent.in_executor:
-            for parameters in by_node.get(machine.name, common):
-                if is_running(machine, agent, parameters):
-                    names.append(name)
-                    break
-    if len(_last_checked) >= _MAX_REMEMBERED_MACHINES:
-        _last_checked.clear()
-    _last_checked[machine.name] = machine, checks, names
-    return names
+    """Return the primitives that run on a machine."""
+    return [name for name, runs in _get_memo(machine.name).answer(machine, checks).items() if runs]
+
+
+@lru_cache(maxsize=_MAX_REMEMBERED_MACHINES)
+def _get_memo(node: str) -> MachineMemo[_RunningCheck, bool]:
+    return MachineMemo(_passes_check)
+
+
+def _passes_check(machine: Machine, check: _RunningCheck) -> bool:
+    agent, common, by_node = check
+    if agent is None or agent.in_executor:
+        return False
+    return any(is_running(machine, agent, parameters) for parameters in by_node.get(machine.name, common))
 
 
 _select_uniqueness_options = select_elements(

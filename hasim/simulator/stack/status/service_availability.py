@@ -33,6 +33,7 @@ from hasim.simulator.stack.status.cluster_status import (
     unpack_cached,
 )
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.value_class import value_class
 
 CLIENT_ADDRESS: Final = "192.168.0.10"
 MONITORING_AGENTS: Final = frozenset(
@@ -75,7 +76,7 @@ class ServicePartKind(StrEnum):
     PROGRAM = "program"
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ServicePart:
     """A primitive that belongs to a service.
 
@@ -99,9 +100,8 @@ class ServicePart:
 
     def is_running(self, machine: Machine) -> bool:
         """Return whether any instance is running on the machine."""
-        return any(
-            self._resolve(machine).is_running(machine, parameters) for parameters in self.get_instances(machine.name)
-        )
+        agent = self._resolve(machine)
+        return any(agent.is_running(machine, parameters) for parameters in self.get_instances(machine.name))
 
     def is_serving(self, machine: Machine) -> bool:
         """Return whether any instance is serving on the machine."""
@@ -121,9 +121,8 @@ class ServicePart:
 
     def is_promoted(self, machine: Machine) -> bool:
         """Return whether any instance is promoted on the machine."""
-        return any(
-            self._resolve(machine).is_promoted(machine, parameters) for parameters in self.get_instances(machine.name)
-        )
+        agent = self._resolve(machine)
+        return any(agent.is_promoted(machine, parameters) for parameters in self.get_instances(machine.name))
 
 
 @dataclass(frozen=True, slots=True)
@@ -421,15 +420,34 @@ class ServingPrimitives(NamedTuple):
     is_firewalled: bool = False
 
 
+class PartActivity(NamedTuple):
+    """What a part does on a machine where it serves. A web server can serve without its main process running."""
+
+    is_running: bool
+    is_promoted: bool
+    unique_instances: list[str]
+
+
+def inspect_part(machine: Machine, part: ServicePart) -> PartActivity | None:
+    """Return what a part does on a machine, or None if it does not serve there."""
+    if not machine.on or not part.is_serving(machine):
+        return None
+    return PartActivity(part.is_running(machine), part.is_promoted(machine), part.list_unique_instances(machine))
+
+
 def read_activity(machine: Machine, parts: Iterable[ServicePart]) -> ServingPrimitives:
     """Return the primitives that are actually serving on a machine, regardless of the status in the CIB."""
+    return combine_activity(machine, {part.id: found for part in parts if (found := inspect_part(machine, part))})
+
+
+def combine_activity(machine: Machine, serving: Mapping[str, PartActivity]) -> ServingPrimitives:
+    """Return the result of `read_activity`, given the parts that serve on the machine."""
     if not machine.on:
         return ServingPrimitives()
-    serving = [part for part in parts if part.is_serving(machine)]
-    promoted = (part.id for part in serving if part.is_promoted(machine))
-    instances = frozenset(name for part in serving for name in part.list_unique_instances(machine))
-    ids, is_firewalled = frozenset(part.id for part in serving), bool(find_blocked_port(machine))
-    return ServingPrimitives(ids, frozenset(promoted), machine.storage_fenced, instances, is_firewalled)
+    promoted = frozenset(name for name, part in serving.items() if part.is_promoted)
+    instances = frozenset(name for part in serving.values() for name in part.unique_instances)
+    is_firewalled = bool(find_blocked_port(machine))
+    return ServingPrimitives(frozenset(serving), promoted, machine.storage_fenced, instances, is_firewalled)
 
 
 def assess_service(
