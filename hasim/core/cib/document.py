@@ -128,8 +128,8 @@ class Cib:
     def with_section(self, element: Element) -> Cib:
         """Return a copy in which `element` replaces the section with the same tag, or is appended."""
         if element.tag in ("status", "configuration"):
-            return Cib(_put_child(self.root, element))
-        return Cib(_put_child(self.root, _put_child(self.configuration, element)))
+            return Cib(put_child(self.root, element))
+        return Cib(put_child(self.root, put_child(self.configuration, element)))
 
     def edit(self, old: Element, new: Element | None) -> Cib:
         """Return a copy with `old` replaced by `new`, or removed if `new` is None.
@@ -159,7 +159,7 @@ def _parse_count(text: str) -> int:
     return int(text) if is_number(text) else 0
 
 
-def _put_child(parent: Element, child: Element) -> Element:
+def put_child(parent: Element, child: Element) -> Element:
     """Return a copy in which `child` replaces the first child with the same tag, or is appended."""
     for index, present in enumerate(parent.children):
         if present.tag == child.tag:

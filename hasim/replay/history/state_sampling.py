@@ -142,6 +142,8 @@ class _ServiceSources(NamedTuple):
         changed = {name for name, _ in earlier.roles.keys() ^ self.roles.keys()}
         for node, state in self.activity.items():
             before = earlier.activity[node]
+            if before == state:
+                continue
             if before._replace(serving=state.serving) != state:
                 return None
             changed |= before.serving ^ state.serving
@@ -163,7 +165,7 @@ class StateSampler:
         self._has_date_rules = False
         self._inspections: dict[str, _Inspection] = {}
         self._inspected_parts: dict[str, ServicePart] = {}
-        self._memos = defaultdict[str, MachineMemo[ServicePart, PartActivity | None]](lambda: MachineMemo(inspect_part))
+        self._memos = defaultdict[str, MachineMemo[ServicePart, PartActivity]](lambda: MachineMemo(inspect_part))
         self._node_state_reader = NodeStateReader()
 
         # Each result below is cached with its sources, and is computed again when they change.
@@ -232,7 +234,7 @@ class StateSampler:
         for node, state, running in on_machines:
             internal = in_executor.intersection(in_daemons.get(node, ()))
             serving = (state.serving | internal) - _find_diskless(sim, node, catalog)
-            activity[node] = state._replace(serving=serving)
+            activity[node] = state if serving == state.serving else state._replace(serving=serving)
             # A web server that serves without its main process has only its workers left.
             for name in sorted((state.serving & web_servers) - running):
                 workers[name, node] = True
@@ -376,10 +378,9 @@ class StateSampler:
         if cached is not None and cached.machine is machine:
             return cached
         if cached is not None and has_same_resources(cached.machine, machine):
-            inspection = cached._replace(machine=machine)
+            inspection = _Inspection(machine, cached.inspected, cached.activity, cached.running)
         else:
-            found = self._memos[machine.name].answer(machine, self._inspected_parts)
-            serving = {name: part for name, part in found.items() if part}
+            serving = self._memos[machine.name].answer(machine, self._inspected_parts)
             running = frozenset(name for name, part in serving.items() if part.is_running)
             running = running.intersection(self._catalog.primitives)
             inspection = _Inspection(machine, machine, combine_activity(machine, serving), running)
@@ -462,6 +463,9 @@ def _is_bypassed(
 
 def _explain_outage(service: Service, activity: Mapping[str, ServingPrimitives]) -> str:
     """Return why a service is unavailable, by finding the condition without which it would be served."""
+    if not service.promoted and service.parts:  # Usually, no machine has even the first part.
+        if not any(service.parts[0].id in state.serving for state in activity.values()):
+            return "not running"
     without_firewall = {name: state._replace(is_firewalled=False) for name, state in activity.items()}
     # Would it be served without firewalls and unplugged cables? `by` lists the nodes that would serve it.
     if assess_service(service, without_firewall, unplugged=()).by:

@@ -11,7 +11,6 @@ from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.layered_mapping import WatchedMapping
 from hasim.simulator.linux.machine import Machine
 from hasim.util.fast_replace import replace
-from hasim.util.value_class import value_class
 
 _read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
 
@@ -21,44 +20,45 @@ def has_same_settings(old: Machine, new: Machine) -> bool:
     return all(map(is_, _read_settings(old), _read_settings(new), strict=True))
 
 
-@value_class
-class _Answer[Question, Value]:
-    """`paths` are those that were looked up, or None if the answer can depend on any file."""
-
-    question: Question
-    value: Value
-    paths: list[str] | None
-
-
-class MachineMemo[Question, Value]:
+class MachineMemo[Question, Answer]:
     """The answers of a pure function for successive states of one machine. It must not read the journal or shell."""
 
-    def __init__(self, ask: Callable[[Machine, Question], Value]) -> None:
+    def __init__(self, ask: Callable[[Machine, Question], Answer | None]) -> None:
         self._ask = ask
         self._machine: Machine | None = None
         self._questions: Mapping[str, Question] = {}
-        self._answers: dict[str, _Answer[Question, Value]] = {}
-        self._values: dict[str, Value] = {}
+        self._answers: dict[str, Answer] = {}
+        self._readers: dict[str, set[str]] = {}
+        """The names of the questions that have read each path. Those that can depend on any file are under ""."""
 
-    def answer(self, machine: Machine, questions: Mapping[str, Question]) -> dict[str, Value]:
-        """Return the answer to each of the named questions. Neither mapping may be changed afterward."""
-        if machine is self._machine and questions is self._questions:
-            return self._values
-        earlier, changed = self._answers, set[str]()
-        if self._machine is None or not has_same_settings(self._machine, machine):
-            earlier = {}
-        elif self._machine.files is not machine.files:
-            changed.update(machine.files.entries.list_changed_keys(self._machine.files.entries))
-        entries = WatchedMapping(machine.files.entries)
-        watched = replace(machine, files=FileSystem(entries))
-        answers = {}
-        for name, question in questions.items():
-            known = earlier.get(name)
-            is_same = known is not None and (known.question is question or known.question == question)
-            if known is None or not is_same or known.paths is None or not changed.isdisjoint(known.paths):
+    def answer(self, machine: Machine, questions: Mapping[str, Question]) -> Mapping[str, Answer]:
+        """Return the true answers to the named questions, in no particular order. `questions` must not change."""
+        outdated = self._list_outdated(machine, questions)
+        self._machine = None  # If asking is interrupted, nothing is known.
+        if outdated:
+            entries = WatchedMapping(machine.files.entries)
+            watched = replace(machine, files=FileSystem(entries))
+            self._answers = {name: answer for name, answer in self._answers.items() if name not in outdated}
+            for name in outdated.intersection(questions):
                 entries.keys_read = []
-                known = _Answer(question, self._ask(watched, question), entries.keys_read)
-            answers[name] = known
-        self._machine, self._questions, self._answers = machine, questions, answers
-        self._values = {name: known.value for name, known in answers.items()}
-        return self._values
+                if answer := self._ask(watched, questions[name]):
+                    self._answers[name] = answer
+                for path in ("",) if entries.keys_read is None else entries.keys_read:
+                    self._readers.setdefault(path, set()).add(name)
+        self._machine, self._questions = machine, questions
+        return self._answers
+
+    def _list_outdated(self, machine: Machine, questions: Mapping[str, Question]) -> set[str]:
+        """Return the names of the questions that are new, are gone, or may have another answer."""
+        old, earlier = self._machine, self._questions
+        if old is None or not has_same_settings(old, machine):
+            self._answers, self._readers = {}, {}
+            return set(questions)
+        outdated: set[str] = set()
+        if questions is not earlier:
+            outdated |= earlier.keys() - questions.keys()
+            outdated.update([name for name, question in questions.items() if earlier.get(name) != question])
+        if old.files is not machine.files:
+            for path in ("", *machine.files.entries.list_changed_keys(old.files.entries)):
+                outdated.update(self._readers.pop(path, ()))
+        return outdated

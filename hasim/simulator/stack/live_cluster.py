@@ -104,8 +104,9 @@ class LiveCluster(FencerClient):
         added = {use: support for use, support in find_unsimulated_settings(new).items() if use not in known}
         for warning in format_setting_warnings(added):
             self.warn(warning)
-        shown = find_agent_notices(self.sim, self.node, old)
-        for resource, notice in find_agent_notices(self.sim, self.node, new).items():
+        notices = find_agent_notices(self.sim, self.node, new)
+        shown = find_agent_notices(self.sim, self.node, old, notices) if notices else {}
+        for resource, notice in notices.items():
             if notice != shown.get(resource):
                 self.warn(notice.describe())
 

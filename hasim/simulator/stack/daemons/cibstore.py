@@ -10,11 +10,12 @@ from contextlib import suppress
 from sys import intern
 
 from hasim.core.cib import Cib, Dialect, Element
+from hasim.core.cib.document import put_child
 from hasim.core.properties import respell_properties
 from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
-from hasim.simulator.stack.daemons.daemon_state import list_peers, update_stack
+from hasim.simulator.stack.daemons.daemon_state import list_peers, set_cib, update_stack
 from hasim.simulator.stack.world import Simulation
 
 FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}
@@ -79,8 +80,7 @@ def store(sim: Simulation, node: str, cib: Cib) -> None:
     """Store a changed CIB on every node that shares this node's copy."""
     has_new_configuration = cib.configuration is not get_cib(sim, node).configuration
     nodes = list_synced_nodes(sim, node)
-    for name in nodes:
-        update_stack(sim, name, cib=cib)
+    set_cib(sim, nodes, cib)
     if has_new_configuration:
         _save(sim, nodes, cib)
 
@@ -92,7 +92,8 @@ def update_status(sim: Simulation, node: str, edit: Callable[[Element], Element]
     if status is cib.status:
         return
     _, _, updates = cib.version
-    store(sim, node, cib.with_root_attributes({"num_updates": str(updates + 1)}).with_section(status))
+    root = put_child(cib.root, status).with_attributes({"num_updates": str(updates + 1)})
+    set_cib(sim, list_synced_nodes(sim, node), Cib(root))
 
 
 def update_root(sim: Simulation, node: str, **values: str) -> None:
@@ -160,6 +161,5 @@ def find_newest(sim: Simulation, nodes: list[str], own: str) -> str:
 def synchronize(sim: Simulation, nodes: list[str], source: str) -> None:
     """Copy the CIB of `source` to the given nodes."""
     cib = get_cib(sim, source)
-    for name in nodes:
-        update_stack(sim, name, cib=cib)
+    set_cib(sim, nodes, cib)
     _save(sim, nodes, cib)

@@ -94,7 +94,10 @@ def list_controllers(sim: Simulation, node: str) -> list[str]:
 
 def find_dc(sim: Simulation, node: str) -> str:
     """Return the DC of the node's partition, or "" if there is none."""
-    return next((name for name in list_controllers(sim, node) if is_dc(sim, name)), "")
+    for name in list_peers(sim, node):
+        if is_dc(sim, name):
+            return name
+    return ""
 
 
 def list_event_dc(sim: Simulation, event: ScheduledEvent[object]) -> list[str]:

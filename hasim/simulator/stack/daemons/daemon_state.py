@@ -5,14 +5,14 @@ A daemon's state exists only while its process is alive. Use :func:`update_stack
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.transition import GraphAction, Transition
 from hasim.simulator.stack.observation import Observation
-from hasim.util.fast_replace import replace
+from hasim.util.fast_replace import make_replacer, replace
 from hasim.util.value_class import value_class
 
 if TYPE_CHECKING:
@@ -370,6 +370,23 @@ def update_stack(sim: Simulation, node: str, **changes: Any) -> None:
     sim.stacks[node] = replace(sim.stacks[node], **changes)
 
 
+# These fields change several times for each operation.
+_replace_cib = make_replacer(NodeDaemonStates, "cib")
+_replace_executor = make_replacer(NodeDaemonStates, "executor")
+_replace_controller = make_replacer(NodeDaemonStates, "controller")
+
+
+def set_cib(sim: Simulation, nodes: Iterable[str], cib: Cib) -> None:
+    """Replace the copies of the CIB on some nodes."""
+    for node in nodes:
+        sim.stacks[node] = _replace_cib(sim.stacks[node], cib)
+
+
+def set_executor(sim: Simulation, node: str, executor: ExecutorState) -> None:
+    """Replace the state of a node's executor."""
+    sim.stacks[node] = _replace_executor(sim.stacks[node], executor)
+
+
 def get_corosync(sim: Simulation, node: str) -> CorosyncState:
     """Return a node's Corosync state. Corosync must be running."""
     corosync = sim.stacks[node].corosync
@@ -386,9 +403,9 @@ def get_controller(sim: Simulation, node: str) -> ControllerState:
 
 def set_controller(sim: Simulation, node: str, **changes: Any) -> None:
     """Replace fields of a node's controller, if it has one."""
-    old = sim.stacks[node].controller
-    if old is not None:
-        update_stack(sim, node, controller=replace(old, **changes))
+    stack = sim.stacks[node]
+    if stack.controller is not None:
+        sim.stacks[node] = _replace_controller(stack, replace(stack.controller, **changes))
 
 
 def set_corosync(sim: Simulation, node: str, **changes: Any) -> None:

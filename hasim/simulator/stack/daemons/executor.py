@@ -29,13 +29,13 @@ from hasim.simulator.stack.daemons.daemon_state import (
     InFlightOperation,
     OperationRequest,
     RecurringMonitor,
-    update_stack,
+    set_executor,
 )
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.support.unsupported import get_agent_path
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
+from hasim.util.fast_replace import make_replacer, replace
 from hasim.util.value_class import value_class
 
 CANCELED = 1
@@ -50,6 +50,8 @@ LONG_START_DELAY_MS = 300_000
 """The longest start delay in ms that a transition waits for (`START_DELAY_THRESHOLD` in the controller)."""
 REGISTRATION_CALL_IDS = 3
 """The number of call IDs consumed before a resource's first operation."""
+_replace_operations = make_replacer(ExecutorState, "in_flight", "recurring")
+_replace_ending = make_replacer(InFlightOperation, "event", "inspected", "is_volatile")
 
 
 @value_class
@@ -92,11 +94,11 @@ def submit(sim: Simulation, node: str, request: OperationRequest, *, known: bool
         delay = _get_start_delay(request)
         timer = sim.schedule(delay, events.MonitorDue(request.name), node)
         waiting = RecurringMonitor(request, timer, last_run_at=sim.time + delay)
-        update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: waiting}))
+        set_executor(sim, node, replace(executor, recurring={**executor.recurring, request.name: waiting}))
     elif request.resource in executor.in_flight:
-        update_stack(sim, node, executor=replace(executor, queue=(*executor.queue, request)))
+        set_executor(sim, node, replace(executor, queue=(*executor.queue, request)))
     else:
-        update_stack(sim, node, executor=executor)
+        set_executor(sim, node, executor)
         _begin_operation(sim, node, request)
     return call_id
 
@@ -118,7 +120,7 @@ def resume_recurring(sim: Simulation, node: str, request: OperationRequest, rc: 
         # The last run is in the past, so settling must wait for the next one.
         timer = _schedule_recurring(sim, node, request, exec_ms=0)
         monitor = RecurringMonitor(request, timer, rc, status, last_run_at=sim.time - 1)
-        update_stack(sim, node, executor=replace(executor, recurring={**executor.recurring, request.name: monitor}))
+        set_executor(sim, node, replace(executor, recurring={**executor.recurring, request.name: monitor}))
 
 
 def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[OperationRequest]:
@@ -136,7 +138,7 @@ def cancel(sim: Simulation, node: str, resource: str, name: str = "") -> list[Op
     names = {monitor.request.name for monitor in canceled}
     kept = {key: monitor for key, monitor in executor.recurring.items() if key not in names}
     next_call = executor.next_call + len(canceled)
-    update_stack(sim, node, executor=replace(executor, recurring=kept, next_call=next_call))
+    set_executor(sim, node, replace(executor, recurring=kept, next_call=next_call))
     _abandon_operation(sim, node, resource, names)
     return [monitor.request for monitor in canceled]
 
@@ -163,7 +165,7 @@ def _abandon_operation(sim: Simulation, node: str, resource: str, canceled_names
     if executor and flight and flight.request.name in canceled_names:
         sim.cancel(flight.event)
         rest = {key: operation for key, operation in executor.in_flight.items() if key != resource}
-        update_stack(sim, node, executor=replace(executor, in_flight=rest))
+        set_executor(sim, node, replace(executor, in_flight=rest))
         _start_next(sim, node, resource)
 
 
@@ -173,7 +175,7 @@ def unregister(sim: Simulation, node: str, resource: str) -> None:
     executor = get_executor(sim, node)
     if executor:
         rest = tuple(request for request in executor.queue if request.resource != resource)
-        update_stack(sim, node, executor=replace(executor, queue=rest))
+        set_executor(sim, node, replace(executor, queue=rest))
 
 
 def _begin_operation(sim: Simulation, node: str, request: OperationRequest, *, repeat: bool = False) -> None:
@@ -212,7 +214,7 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         timer = sim.schedule(outcome.after, exited, node)
-        flight = replace(flight, event=timer, inspected=inspected, is_volatile=outcome.is_volatile)
+        flight = _replace_ending(flight, timer, inspected, outcome.is_volatile)
     _set_in_flight(sim, node, flight)
 
 
@@ -291,7 +293,7 @@ def _set_in_flight(sim: Simulation, node: str, flight: InFlightOperation) -> Non
     executor = get_executor(sim, node)
     if executor:
         in_flight = {**executor.in_flight, flight.request.resource: flight}
-        update_stack(sim, node, executor=replace(executor, in_flight=in_flight))
+        set_executor(sim, node, _replace_operations(executor, in_flight, executor.recurring))
 
 
 def _get_in_flight(
@@ -353,7 +355,7 @@ def _complete_operation(
             recurring = {**recurring, name: RecurringMonitor(request, timer, rc, status, reason, flight.started_at)}
         if old is not None and (old.rc, old.status) != (rc, status):
             should_report = True
-    update_stack(sim, node, executor=replace(executor, in_flight=rest, recurring=recurring))
+    set_executor(sim, node, _replace_operations(executor, rest, recurring))
     if should_report:
         result = OperationResult(
             request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation
@@ -398,7 +400,7 @@ def on_recurring_due(sim: Simulation, event: ScheduledEvent[events.MonitorDue]) 
     if monitor.request.resource in executor.in_flight:
         timer = sim.schedule(monitor.request.interval, events.MonitorDue(name=event.data.name), event.node)
         monitors = {**executor.recurring, event.data.name: replace(monitor, event=timer)}
-        update_stack(sim, event.node, executor=replace(executor, recurring=monitors))
+        set_executor(sim, event.node, replace(executor, recurring=monitors))
         return
     _begin_operation(sim, event.node, monitor.request, repeat=True)
 
@@ -411,5 +413,5 @@ def _start_next(sim: Simulation, node: str, resource: str) -> None:
     waiting = next((request for request in executor.queue if request.resource == resource), None)
     if waiting and resource not in executor.in_flight:
         rest = tuple(request for request in executor.queue if request is not waiting)
-        update_stack(sim, node, executor=replace(executor, queue=rest))
+        set_executor(sim, node, replace(executor, queue=rest))
         _begin_operation(sim, node, waiting)

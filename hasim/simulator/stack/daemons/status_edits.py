@@ -16,8 +16,7 @@ def _replace_child(parent: Element, old: Element | None, new: Element | None) ->
         return parent if new is None else parent.with_child(new)
     if new is None:
         return parent.with_children([child for child in parent.children if child is not old])
-    children = [new if child is old else child for child in parent.children]
-    return Element(parent.tag, parent.attributes, tuple(children), parent.text)
+    return parent.with_children([new if child is old else child for child in parent.children])
 
 
 def _find_child(parent: Element, id_: str) -> Element | None:

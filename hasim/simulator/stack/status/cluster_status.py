@@ -311,7 +311,7 @@ def _find_running(world: World) -> dict[str, list[str]]:
     checks = _list_checks(world, cib)
     running: dict[str, list[str]] = {name: [] for name in checks}
     for node in sorted(world.machines):
-        for name in _list_running_primitives(world.machines[node], checks):
+        for name in _get_memo(node).answer(world.machines[node], checks):
             running[name].append(node)
     for name, check in checks.items():
         if check.agent is not None and check.agent.in_executor:
@@ -348,11 +348,6 @@ def _list_checks(world: World, cib: Cib) -> dict[str, _RunningCheck]:
             )
         known[world.stub_agents] = checks
     return known[world.stub_agents]
-
-
-def _list_running_primitives(machine: Machine, checks: Mapping[str, _RunningCheck]) -> list[str]:
-    """Return the primitives that run on a machine."""
-    return [name for name, runs in _get_memo(machine.name).answer(machine, checks).items() if runs]
 
 
 @lru_cache(maxsize=_MAX_REMEMBERED_MACHINES)

@@ -125,7 +125,7 @@ class ServicePart:
         return any(agent.is_promoted(machine, parameters) for parameters in self.get_instances(machine.name))
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class Service:
     """A service and its required parts.
 
@@ -139,7 +139,7 @@ class Service:
     clone_max: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class ServiceState:
     """A snapshot of a service: the machines that provide it, and any parts that are active on too many machines."""
 

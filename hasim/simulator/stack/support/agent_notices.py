@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING
@@ -49,10 +49,14 @@ class AgentNotice:
         return translate(f"agent-notice.{self.key}", lang, **self.fields)
 
 
-def find_agent_notices(sim: Simulation, node: str, cib: Cib) -> dict[str, AgentNotice]:
-    """Return the notices by primitive id, except for the stubs that an import has already reported."""
+def find_agent_notices(
+    sim: Simulation, node: str, cib: Cib, names: Container[str] | None = None
+) -> dict[str, AgentNotice]:
+    """Return the notices of all or the named primitives, except for the stubs that an import has already reported."""
     notices = {}
     for primitive in list_primitives(cib):
+        if names is not None and primitive.id not in names:
+            continue
         parameters = read_node_parameters(sim, node, primitive, cib)
         notice = _find_notice(sim, node, primitive, parameters, cib.resources)
         notice = notice or _find_ignored_parameters(sim, node, primitive, parameters)

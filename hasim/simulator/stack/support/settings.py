@@ -5,20 +5,23 @@
 Pacemaker also ignores names that are not in the table. Agents use such names to store their own data.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.document import put_child
 from hasim.core.cib.duration import read_duration
 from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.schema.enumerations import has_legacy_schema
+from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.properties import OLDER_NAMES
 from hasim.data import load_toml
 from hasim.i18n import translate
+from hasim.util.value_class import value_class
 
 
 class SettingScope(Enum):
@@ -90,7 +93,7 @@ _SCOPES: Final = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@value_class
 class SettingUse:
     """A setting with its value, as it is written in a configuration."""
 
@@ -152,9 +155,27 @@ def find_unsimulated_settings(cib: Cib) -> dict[SettingUse, SettingSupport]:
 
 @cache_by_identity(16)
 def _find_unsimulated(configuration: Element) -> dict[SettingUse, SettingSupport]:
+    # Most resources need no warning, whatever else the configuration has.
+    resources = configuration.first("resources")
+    if resources is not None and not _select_references(configuration):
+        suspects = resources.with_children(filter(_has_unsimulated, resources.children))
+        configuration = put_child(configuration, suspects)
+    return _select_unsimulated(iter_setting_uses(configuration))
+
+
+_select_references = select_elements(lambda element: "id-ref" in element.attributes)
+
+
+@cache_by_identity(2000)
+def _has_unsimulated(resource: Element) -> bool:
+    """Return whether a resource without references needs a warning."""
+    return bool(_select_unsimulated(_iter_uses(resource, SettingScope.RESOURCE, ElementIdIndex(resource))))
+
+
+def _select_unsimulated(uses: Iterable[SettingUse]) -> dict[SettingUse, SettingSupport]:
     return {
         use: setting.support
-        for use in iter_setting_uses(configuration)
+        for use in uses
         if (setting := use.find_setting()) and setting.support in WARNED and not _is_default(use.value, setting.default)
     }
 

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from hasim.core.cib import Cib, Element, Unsupported
+from hasim.core.cib.tree_search import select_elements
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import AGENT_DIRECTORY, read_agent_script
 from hasim.simulator.stack.agents import find_agent
@@ -13,6 +14,10 @@ MAX_CLONE_INSTANCES = 100
 MAX_INSTANCES = 500
 MAX_GUESTS = 24
 """The maximum number of guest machines, counting both guest nodes and bundle containers."""
+
+_select_clones = select_elements(lambda element: element.tag in ("clone", "master"))
+_select_primitives = select_elements(lambda element: element.tag == "primitive")
+_select_guest_names = select_elements(lambda element: element.tag == "nvpair" and element.get("name") == "remote-node")
 
 
 def reject_unsupported(cib: Cib, machine: Machine, stub_agents: Collection[str] = ()) -> None:
@@ -41,7 +46,7 @@ def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
 
     These are the instance counts at which each scheduler run would take minutes.
     """
-    for clone in (element for element in cib.resources.walk() if element.tag in ("clone", "master")):
+    for clone in _select_clones(cib.resources):
         if _get_clone_max(cib, clone) > MAX_CLONE_INSTANCES:
             yield Unsupported(
                 f"more than {MAX_CLONE_INSTANCES} instances of a clone in a running cluster", clone.tag, clone.id
@@ -49,7 +54,7 @@ def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
     instances = 0
     for resource in cib.resources.children:
         copies = _get_clone_max(cib, resource) if resource.tag in ("clone", "master") else 1
-        instances += copies * sum(element.tag == "primitive" for element in resource.walk())
+        instances += copies * len(_select_primitives(resource))
     if instances > MAX_INSTANCES:
         yield Unsupported(f"more than {MAX_INSTANCES} instances of resources in a running cluster")
     if _count_guests(cib) > MAX_GUESTS:
@@ -58,7 +63,7 @@ def find_unsupported_features(cib: Cib) -> Iterator[Unsupported]:
 
 def _count_guests(cib: Cib) -> int:
     """Return the maximum number of guest machines that the configuration can start."""
-    guests = sum(element.tag == "nvpair" and element.get("name") == "remote-node" for element in cib.resources.walk())
+    guests = len(_select_guest_names(cib.resources))
     for bundle in cib.resources.all("bundle"):
         for container in bundle.children:
             if container.get("image") is not None:  # Only the docker, podman or rkt child has an image.

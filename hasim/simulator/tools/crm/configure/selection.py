@@ -109,7 +109,7 @@ def build_partial_cib(draft: DraftCib, chosen: list[CibObject], hidden: tuple[st
         if name == "configuration":
             sections[item.element.tag] = item.element
         else:
-            sections[name] = sections.get(name, Element(name)).with_child(item.element)
+            sections[name] = (sections.get(name) or Element(name)).with_child(item.element)
     configuration = Element("configuration", {}, tuple(sections.values()))
     root = Element("cib", draft.cib.root.attributes, (configuration,))
     return _obscure_values(root, FormatContext(hidden=hidden)) if hidden else root

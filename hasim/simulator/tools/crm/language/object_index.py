@@ -17,11 +17,12 @@ from hasim.simulator.tools.crm.language.object_kinds import (
 from hasim.util.execution_budget import charge_work, spend
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(slots=True, eq=False)
 class CibObject:
     """A configuration object. `element` is its XML element or, for rsc_defaults and op_defaults, the attribute set.
 
     `path` lists its ancestors, starting with the configuration element. `parent` is the resource that contains it.
+    Treat it as immutable. It is not frozen only because that would triple its creation time.
     """
 
     kind: ObjectKind
@@ -92,10 +93,14 @@ class ObjectIndex:
         self.items = list_cib_objects(configuration)
         spend(_COST_PER_OBJECT * len(self.items))
         charge_work(_COST_PER_OBJECT * len(self.items))  # The configuration in a header is not part of an input.
-        self._named: dict[str, list[CibObject]] = {}
+
+    @cached_property
+    def _named(self) -> dict[str, list[CibObject]]:
+        named: dict[str, list[CibObject]] = {}
         for item in self.items:
             for name in _get_names(item):
-                self._named.setdefault(name, []).append(item)
+                named.setdefault(name, []).append(item)
+        return named
 
     def find_matching(self, pattern: str) -> list[CibObject]:
         """Return the objects whose ID or node name matches a pattern with ``*`` and ``?`` wildcards."""

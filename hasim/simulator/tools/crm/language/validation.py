@@ -65,6 +65,7 @@ class ObjectValidator:
         self.draft = draft
         self.messages = messages
         self.default_timeout = default_timeout
+        self._agents: dict[str, AgentMetadata | None] = {}
         self.checks: Mapping[str, Callable[[CibObject], int]] = {
             "primitive": self._check_primitive,
             "rsc_template": self._check_primitive,
@@ -94,7 +95,9 @@ class ObjectValidator:
     def find_agent(self, element: Element) -> AgentMetadata | None:
         """Return the agent of a primitive. If it is not installed, report an error and return None."""
         name = get_agent_name(element)
-        metadata = get_agent(name)
+        if name not in self._agents:
+            self._agents[name] = get_agent(name)
+        metadata = self._agents[name]
         if metadata is None and not is_imported_stub(name):
             old = self.draft.dialect.has_crmsh_2
             problem = "could not parse meta-data: " if old else "got no meta-data, does this RA exist?"
