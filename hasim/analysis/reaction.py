@@ -13,10 +13,9 @@ from hasim.replay.log.admin_node import read_resources
 from hasim.replay.sandbox import Sandbox
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.events import UnitRestartDue
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
+from hasim.simulator.stack.daemons.decisions import schedule_cached
 from hasim.simulator.stack.daemons.events import RecheckDue
-from hasim.simulator.stack.daemons.transition_engine import schedule_cached
 from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
@@ -203,7 +202,7 @@ def _is_recovery_postponed(sim: Simulation, dc: str) -> bool:
     # After failed fencing or in a crash loop, each recheck only repeats an attempt that has already failed.
     if stack.controller.fence_failures or list_crash_loops(sim):
         return False
-    decision = schedule_cached(stack.cib, int(sim.now), get_timezone(sim.timezone))
+    decision = schedule_cached(sim, stack.cib, int(sim.now))
     return any(row.runnable for row in decision.summary.resources)
 
 

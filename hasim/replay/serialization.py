@@ -11,15 +11,12 @@ from hasim.replay.log.inputs import AUTOSAVE_KEY, format_session_file, parse_ses
 from hasim.replay.log.size import FREE_STEPS, MAX_INPUTS, SessionSize, SessionSizeError
 from hasim.replay.log.steps import Step
 from hasim.replay.replay import Replay
-from hasim.simulator.stack.daemons.transition_engine import forget_decisions
 from hasim.simulator.stack.status import cluster_status
 from hasim.util.execution_budget import WorkLimitExceeded, limit_work
 
 _MASKING_REPLAYS = 3
 """The work that masking may take beyond `FREE_STEPS`, as a multiple of the session's own."""
 _RECENT_INPUTS = 50
-_SHARED_INPUTS = 200
-"""The first inputs, whose decisions other sessions may reuse. Later ones would only pile up as old garbage."""
 
 
 class ReplayError(SessionError):
@@ -83,8 +80,6 @@ class SessionLoader[ReplayT: Replay]:
                 reason = too_large if isinstance(error, SessionSizeError) else error
                 raise ReplayError(f"line {line_number}: {reason}", session) from None
             self.done += 1
-            if self.done > _SHARED_INPUTS:
-                forget_decisions()
             if not session._size.allows(self.total):  # Some later input would be refused.
                 raise ReplayError(f"line {line_number}: {too_large}", session)
             if progress is not None:

@@ -88,7 +88,7 @@ def _is_left_alone(plan: ActionPlan, resource: Primitive) -> bool:
     """Return whether a resource stays started with nothing to do, as most resources of a large cluster do."""
     if not resource.role is resource.next_role is Role.STARTED or resource in plan.reloading:
         return False
-    for action in resource.actions:  # noqa: SIM110  A generator would double the time.
+    for action in resource.actions:
         if action.required or action.node is None or action.task == "migrate_from":
             return False
     return True

@@ -82,7 +82,7 @@ class FileContent:
 
 
 @dataclass(slots=True, eq=False, kw_only=True)
-class CompressedContent(FileContent):
+class CompressedContent(FileContent):  # type: ignore[misc]  # A `value_class` is frozen only for mypy.
     """The content of a bzip2 file. ``render`` computes the uncompressed text, so an unread file costs almost nothing.
 
     The compressed bytes are not simulated, and the inherited methods see only the signature of the format.

@@ -43,7 +43,7 @@ def test_larger_cluster_stops_earlier(small_limit, inputs):
 
 
 def test_limit_does_not_depend_on_caches(small_limit, monkeypatch):
-    monkeypatch.setattr("hasim.simulator.stack.daemons.transition_engine._cache", {})
+    monkeypatch.setattr("hasim.simulator.stack.daemons.decisions._cache", {})
     _start_cluster_cached.cache_clear()
     text = format_file([*POWER_CYCLE, *[{"wait": 1}] * 1000])
     assert count_loaded(text) == count_loaded(text)

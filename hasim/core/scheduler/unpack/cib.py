@@ -93,9 +93,19 @@ _list_elements = select_elements(lambda _: True)
 
 
 def charge_cluster(cluster: WorkingSet) -> None:
-    """Count one scheduler run as work. The size is the number of resource-node pairs and configuration elements."""
+    """Count one scheduler run as work."""
+    charge_run(measure_cluster(cluster))
+
+
+def charge_run(cluster_size: int) -> None:
+    """Count one scheduler run as work, given the result of `measure_cluster`."""
+    charge_work(1_000, per_size=60, size=cluster_size)
+
+
+def measure_cluster(cluster: WorkingSet) -> int:
+    """Return the number of resource-node pairs and configuration elements."""
     pairs = len(cluster.nodes) * len(list_leaves(cluster.resources))
-    charge_work(1_000, per_size=60, size=pairs + len(_list_elements(cluster.cib.configuration)))
+    return pairs + len(_list_elements(cluster.cib.configuration))
 
 
 def _unpack_tags(cluster: WorkingSet) -> None:

@@ -1,6 +1,7 @@
 """Scheduler log messages about problems, actions, input files, and deadlocked transitions."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from hasim.core.cib.duration import parse_duration
 from hasim.core.failcount import list_reached_thresholds
@@ -13,6 +14,7 @@ from hasim.core.scheduler.diagnostics import (
     FencingDiagnostic,
     TieDiagnostic,
 )
+from hasim.core.scheduler.summary import TransitionSummary
 from hasim.core.scheduler.summary_text import compute_column_widths, format_summary
 from hasim.core.scheduler.transition import Synapse
 from hasim.core.scheduler.working_set import WorkingSet
@@ -47,38 +49,58 @@ _SERIES = {
 _MIN_COLUMN_WIDTHS = 5, 5
 
 
-def log_decision(sim: Simulation, dc: str, decision: Decision, number: int, source: str) -> None:
-    """Log transition ``number`` in the same order as Pacemaker. ``source`` is the path of its input file."""
-    if not sim.logs:
-        return
-    cluster, launcher = decision.cluster, sim.stacks[dc].launcher
-    skips_startup_fencing = not (cluster.options.fencing_enabled and cluster.options.startup_fencing)
-    # The column widths are stored with the PID of the last scheduler that logged a decision.
-    is_first_run = launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd")
-    if skips_startup_fencing and is_first_run:
-        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")
+class DecisionLog(NamedTuple):
+    """What the scheduler logs about a decision, as far as that does not depend on earlier runs."""
+
+    skips_startup_fencing: bool
+    messages: list[LogMessage]
+    summary: TransitionSummary
+    series: str
+
+
+def format_decision(sim: Simulation, decision: Decision) -> DecisionLog:
+    """Return the log messages of a decision, in the dialect and the time zone of a simulation."""
+    options = decision.cluster.options
+    skips_startup_fencing = not (options.fencing_enabled and options.startup_fencing)
+    messages = list(_format_problems(sim, decision))
+    return DecisionLog(skips_startup_fencing, messages, decision.summary, choose_input_series(decision))
+
+
+def _format_problems(sim: Simulation, decision: Decision) -> Iterator[LogMessage]:
+    """Yield the messages that precede the actions, in the same order as Pacemaker."""
+    cluster = decision.cluster
     if cluster.options.no_quorum_policy == "ignore":
-        _write(sim, dc, "unpack_config", "On loss of quorum: Ignore")
+        yield LogMessage("unpack_config", "On loss of quorum: Ignore")
     elif not cluster.quorate:
-        text = "Fencing and resource management disabled due to lack of quorum"
-        _write(sim, dc, "cluster_status", text, "warning")
+        yield LogMessage("cluster_status", "Fencing and resource management disabled due to lack of quorum", "warning")
     if cluster.options.fencing_enabled and not cluster.has_fence_device:
         for text in NO_FENCE_DEVICE:
-            _write(sim, dc, "unpack_resources", text, "error")
-    for message in _format_diagnostics(sim, cluster):
-        _write(sim, dc, *message)
+            yield LogMessage("unpack_resources", text, "error")
+    yield from _format_diagnostics(sim, cluster)
     for text in _format_thresholds(cluster):
-        _write(sim, dc, "pcmk__threshold_reached", text, "warning")
+        yield LogMessage("pcmk__threshold_reached", text, "warning")
     for tie in dict.fromkeys(item for item in cluster.diagnostics if isinstance(item, TieDiagnostic)):
         text = f"Chose {tie.node.name} for {tie.resource.id} from {tie.count} nodes with score INFINITY"
-        _write(sim, dc, "assign_best_node", text, "warning")
+        yield LogMessage("assign_best_node", text, "warning")
     for text in _format_multiple_active(cluster):
-        _write(sim, dc, "pcmk__primitive_create_actions", text, "error")
-    for message in format_unclean_nodes(decision, sim.dialect):
+        yield LogMessage("pcmk__primitive_create_actions", text, "error")
+    yield from format_unclean_nodes(decision, sim.dialect)
+
+
+def log_decision(sim: Simulation, dc: str, decision: DecisionLog, number: int, source: str) -> None:
+    """Log transition ``number``. ``source`` is the path of its input file."""
+    if not sim.logs:
+        return
+    launcher = sim.stacks[dc].launcher
+    # The column widths are stored with the PID of the last scheduler that logged a decision.
+    is_first_run = launcher and launcher.columns[0] != get_child_pid(sim, dc, "schedulerd")
+    if decision.skips_startup_fencing and is_first_run:
+        _write(sim, dc, "unpack_config", "Blind faith: not fencing unseen nodes", "warning")
+    for message in decision.messages:
         _write(sim, dc, *message)
-    for line in format_summary(decision.summary, _update_column_widths(sim, dc, decision)):
+    for line in format_summary(decision.summary, _update_column_widths(sim, dc, decision.summary)):
         _write(sim, dc, "log_list_item", f"Actions: {line}")
-    remark, severity = _SERIES[choose_input_series(decision)]
+    remark, severity = _SERIES[decision.series]
     text = f"Calculated transition {number}{remark}, saving inputs in {source}"
     _write(sim, dc, "pcmk__log_transition_summary", text, severity)
 
@@ -92,13 +114,13 @@ def _format_diagnostics(sim: Simulation, cluster: WorkingSet) -> Iterator[LogMes
             yield _format_failure(sim, item)
 
 
-def _update_column_widths(sim: Simulation, dc: str, decision: Decision) -> tuple[int, int]:
+def _update_column_widths(sim: Simulation, dc: str, summary: TransitionSummary) -> tuple[int, int]:
     """Store and return the log column widths, which never shrink while the scheduler is running."""
     launcher, pid = sim.stacks[dc].launcher, get_child_pid(sim, dc, "schedulerd")
     minimum_widths = _MIN_COLUMN_WIDTHS
     if launcher and launcher.columns[0] == pid:  # The stored widths are those of this scheduler process.
         minimum_widths = launcher.columns[1:]
-    widths = compute_column_widths(decision.summary, minimum_widths)
+    widths = compute_column_widths(summary, minimum_widths)
     if launcher and (pid, *widths) != launcher.columns:
         update_stack(sim, dc, launcher=replace(launcher, columns=(pid, *widths)))
     return widths

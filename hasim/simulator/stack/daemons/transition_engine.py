@@ -1,28 +1,19 @@
 """The transition engine, which runs the scheduler on the DC, executes its graph, and aborts it on new events.
 
-A run is also scheduled if time alone changes the result (expiring failures, rules with dates). Recent decisions
-are cached, because the scheduler often runs twice on the same CIB in the same second, especially during an outage
-search.
+A run is also scheduled if time alone changes the result (expiring failures, rules with dates).
 """
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import tzinfo
-from typing import Final
 
 from hasim.core.cib import Cib
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.score import INFINITY
 from hasim.core.cib.value_parsing import parse_integer
-from hasim.core.failcount import list_reached_thresholds
 from hasim.core.properties import DEFAULTS
-from hasim.core.roles import MultipleActive
-from hasim.core.scheduler.decision import Decision, schedule
 from hasim.core.scheduler.transition import GraphAction, Synapse
-from hasim.core.scheduler.unpack.cib import charge_cluster
-from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n import translate
 from hasim.simulator.engine import ScheduledEvent, on
-from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import has_deferred, requires
 from hasim.simulator.stack.daemons.cibstore import get_cib
@@ -40,8 +31,9 @@ from hasim.simulator.stack.daemons.daemon_state import (
     get_controller,
     set_controller,
 )
+from hasim.simulator.stack.daemons.decisions import DecisionReport, schedule_cached
 from hasim.simulator.stack.daemons.scheduler_inputs import save_input, skip_inputs
-from hasim.simulator.stack.daemons.scheduler_log import choose_input_series, log_decision, log_terminated
+from hasim.simulator.stack.daemons.scheduler_log import log_decision, log_terminated
 from hasim.simulator.stack.status.records import BanRecord, TransitionEndRecord, TransitionRecord, format_actions
 from hasim.simulator.stack.world import Simulation
 from hasim.util.fast_replace import replace
@@ -54,7 +46,7 @@ MIN_SKIPPED_MS = 2 * 3_600_000
 """The shortest run of idle rechecks that is skipped, in ms. After a shorter wait, the logs show every recheck."""
 
 
-def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+def plan_recheck(sim: Simulation, dc: str, decision: DecisionReport) -> None:
     """Schedule the next recheck if it could produce a different decision.
 
     Pacemaker runs the scheduler after every cluster-recheck-interval. The simulation skips this run unless the decision
@@ -63,18 +55,11 @@ def plan_recheck(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
     """
     sim.cancel(get_controller(sim, dc).recheck)
     set_controller(sim, dc, recheck=0)
-    if cluster.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
-        remaining_ms = max(0, int((cluster.recheck_by - sim.now) * 1000))
+    if decision.recheck_by is not None and sim.dialect.uses_dynamic_recheck:
+        remaining_ms = max(0, int((decision.recheck_by - sim.now) * 1000))
         schedule_recheck(sim, dc, within=remaining_ms + RECHECK_MARGIN_MS)
-    elif cluster.recheck_by is not None or _has_stop_only_recovery(cluster):
+    elif decision.recheck_by is not None or decision.has_stop_only_recovery:
         schedule_recheck(sim, dc)
-
-
-def _has_stop_only_recovery(cluster: WorkingSet) -> bool:
-    """Return whether a resource with multiple-active=stop_only is active on several nodes."""
-    return any(
-        leaf.multiple_active is MultipleActive.STOP_ONLY and len(leaf.active_on) > 1 for leaf in cluster.leaves()
-    )
 
 
 def schedule_recheck(sim: Simulation, dc: str, within: int | None = None) -> None:
@@ -99,10 +84,10 @@ def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
     quiet_ms = sim.measure_quiet_time()
     if quiet_ms < MIN_SKIPPED_MS or not _is_at_rest(sim, dc):
         return False
-    cib, zone = _read_scheduler_input(sim, dc), get_timezone(sim.timezone)
+    cib = _read_scheduler_input(sim, dc)
     if any(element.tag == "date_spec" for element in cib.configuration.walk()):
         return False  # The scheduler does not calculate when such a rule changes.
-    decision_now = schedule_cached(cib, int(sim.now), zone)
+    decision_now = schedule_cached(sim, cib, int(sim.now))
     if decision_now.recheck_by is None or not _is_idle(decision_now):
         return False
     interval_ms = get_recheck_interval(sim, dc)
@@ -112,11 +97,11 @@ def skip_idle_rechecks(sim: Simulation, dc: str) -> bool:
     if skipped_ms < MIN_SKIPPED_MS:
         return False
     # A failed operation without a fail count expires unannounced, so the other end must be idle, too.
-    decision_after = schedule_cached(cib, int(sim.now + skipped_ms / 1000), zone)
+    decision_after = schedule_cached(sim, cib, int(sim.now + skipped_ms / 1000))
     if decision_after.recheck_by != decision_now.recheck_by or not _is_idle(decision_after):
         return False
-    _record_bans(sim, dc, decision_now.cluster)
-    skip_inputs(sim, dc, choose_input_series(decision_now), skipped_rechecks)
+    _record_bans(sim, dc, decision_now.bans)
+    skip_inputs(sim, dc, decision_now.series, skipped_rechecks)
     transitions = get_controller(sim, dc).transitions + skipped_rechecks
     set_controller(sim, dc, transitions=transitions, recheck=sim.schedule(skipped_ms, events.RecheckDue(), dc))
     return True
@@ -130,47 +115,9 @@ def _is_at_rest(sim: Simulation, dc: str) -> bool:
     return controller.run is None and not controller.scheduler_timer and sim.stacks[dc].cib is not None
 
 
-def _is_idle(decision: Decision) -> bool:
+def _is_idle(decision: DecisionReport) -> bool:
     """Return whether a decision has nothing to execute or to record."""
     return not decision.graph.synapses and not any(row.runnable for row in decision.summary.resources)
-
-
-MAX_ENTRIES: Final = 64
-"""The maximum number of cached decisions."""
-LARGE_DECISION_ACTIONS: Final = 500
-"""The number of actions at which a decision is too large to cache, because it would occupy several megabytes."""
-MAX_CACHED_ACTIONS: Final = 4000
-"""The maximum number of actions in all cached decisions."""
-
-_cache: dict[tuple[tuple[int, int, int], int, tzinfo], tuple[Cib, Decision]] = {}
-
-
-def schedule_cached(cib: Cib, now: int, zone: tzinfo) -> Decision:
-    """Call :func:`hasim.core.scheduler.decision.schedule` with caching and without scores. Do not modify the result."""
-    key = cib.version, now, zone
-    if cached := _cache.get(key):
-        cached_cib, decision = cached
-        if cached_cib == cib:  # Different CIBs can have the same version.
-            charge_cluster(decision.cluster)  # The work that is counted must not depend on earlier sessions.
-            return decision
-    decision = schedule(cib, now, zone=zone, keep_scores=False)
-    if len(decision.actions) < LARGE_DECISION_ACTIONS:
-        _cache[key] = cib, decision
-        _forget_old_decisions()
-    return decision
-
-
-def forget_decisions() -> None:
-    """Empty the cache of `schedule_cached`."""
-    _cache.clear()
-
-
-def _forget_old_decisions() -> None:
-    actions = 0
-    for count, (key, (_, decision)) in enumerate(reversed(_cache.copy().items()), 1):
-        actions += len(decision.actions)
-        if count > MAX_ENTRIES or actions > MAX_CACHED_ACTIONS:
-            _cache.pop(key, None)
 
 
 SCHEDULER_DELAY_MS = 15
@@ -264,27 +211,27 @@ def _start_transition(sim: Simulation, dc: str) -> None:
     """Run the scheduler, log and record its decision, and begin to execute the graph."""
     set_state(sim, dc, "S_POLICY_ENGINE")
     cib = _read_scheduler_input(sim, dc)
-    decision = schedule_cached(cib, int(sim.now), get_timezone(sim.timezone))
+    decision = schedule_cached(sim, cib, int(sim.now))
     controller = get_controller(sim, dc)
     number = controller.transitions
-    source = save_input(sim, dc, choose_input_series(decision), cib)
+    source = save_input(sim, dc, decision.series, cib)
     run = create_active_transition(number, decision.graph, source)
     set_controller(sim, dc, run=run, transitions=number + 1)
     rows = tuple(row for row in decision.summary.resources if row.runnable)
-    log_decision(sim, dc, decision, number, source)
+    if decision.log is not None:
+        log_decision(sim, dc, decision.log, number, source)
     if rows or decision.graph.synapses:
         text = f"transition {number}: {format_actions(rows) or 'monitors and probes'}"
         ring = sim.stacks[dc].corosync
         sim.record(TransitionRecord(sim.time, dc, text, number=number, actions=rows, cib=cib, ring=ring))
-    _record_bans(sim, dc, decision.cluster)
+    _record_bans(sim, dc, decision.bans)
     set_state(sim, dc, "S_TRANSITION_ENGINE")
-    plan_recheck(sim, dc, decision.cluster)
+    plan_recheck(sim, dc, decision)
     sim.schedule(DISPATCH_DELAY_MS, events.GraphExecutionDue(), dc)
 
 
-def _record_bans(sim: Simulation, dc: str, cluster: WorkingSet) -> None:
+def _record_bans(sim: Simulation, dc: str, fail_counts_by_ban: Mapping[tuple[str, str], int]) -> None:
     """Record each node on which a resource's failures have newly reached its migration threshold."""
-    fail_counts_by_ban = {(leaf.name, node.name): count for leaf, node, count in list_reached_thresholds(cluster)}
     controller = get_controller(sim, dc)
     for (resource, node_name), count in fail_counts_by_ban.items():
         if (resource, node_name) not in controller.banned:
