@@ -11,6 +11,7 @@ from hasim.core.cib import INFINITY, Cib, Element
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.score import format_score
+from hasim.core.cib.tree_search import search_tree
 from hasim.core.durations import read_seconds
 from hasim.core.errors import VerbError, check_name
 from hasim.i18n import translate
@@ -159,10 +160,14 @@ def build_monitor(resource: str, seconds: int) -> Element:
     return Element("op", {"id": f"{resource}-monitor-{seconds}s", "name": "monitor", "interval": f"{seconds}s"})
 
 
+_list_defined_ids = search_tree(
+    lambda element: [element.id] if element.id and element.tag not in _REFERENCE_TAGS else []
+)
+
+
 def _check_ids(cib: Cib, lang: str) -> Cib:
     """Return the CIB, or raise VerbError if it defines an ID twice."""
-    definitions = (element for element in cib.configuration.walk() if element.tag not in _REFERENCE_TAGS)
-    id, uses = Counter(element.id for element in definitions if element.id).most_common(1)[0]
+    id, uses = Counter(_list_defined_ids(cib.configuration)).most_common(1)[0]
     if uses > 1:
         raise VerbError(translate("session.name_in_use", lang, name=id))
     return cib

@@ -13,7 +13,7 @@ Corresponds to `pcmk_resource_t` in Pacemaker.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
@@ -288,7 +288,7 @@ class Primitive(Resource):
     """The (name, interval) pairs that several operations share."""
     parameters_on: dict[Node | None, dict[str, str]] = field(default_factory=dict)
     """A cache of the instance attributes by node."""
-    derived: dict[Hashable, Any] | None = None
+    derived: dict[str, Any] | None = None
     """Results that depend only on the definition and outlive the run, or None. See `scheduler.definitions`."""
     utilization: dict[str, int] = field(default_factory=dict)
     is_remote_connection: bool = False

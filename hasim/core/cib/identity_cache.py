@@ -1,6 +1,6 @@
 """Memoization by object identity. Successive CIBs share their unchanged elements, so the same objects recur."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import wraps
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -33,6 +33,12 @@ def cache_by_identity[Argument, Value](
         return wrapper
 
     return decorate
+
+
+def map_cached[Argument, Value](function: Callable[[Argument], Value], arguments: Sequence[Argument]) -> list[Value]:
+    """Apply a function of `cache_by_identity` to each argument. A known result is found without a call."""
+    cache = _CACHES[function]
+    return [entry[1] if (entry := cache.get(id(argument))) else function(argument) for argument in arguments]
 
 
 def clear_identity_caches() -> None:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.tree_search import select_elements
+from hasim.core.cib.tree_search import search_tree, select_elements
 
 _START: Final = (
     "A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c\u200d\u2070-\u218f\u2c00-\u2fef"
@@ -37,6 +37,10 @@ def find_invalid_ids(root: Element) -> Iterator[Element]:
 _select_invalid_ids = select_elements(
     lambda element: element.tag not in FREE_FORM_ID_TAGS and not is_id(element.get("id", "_") or "")
 )
+
+
+list_ids = search_tree(lambda element: [element.id] if element.id else [])
+"""Return the IDs in and below an element of a configuration, in document order."""
 
 
 def sanitize_id(text: str) -> str:

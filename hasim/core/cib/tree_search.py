@@ -1,9 +1,10 @@
 """Searches of a whole configuration that skip the parts which an earlier search has seen."""
 
 from collections.abc import Callable, Iterable
+from itertools import chain
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 
 _REMEMBERED_TAGS = frozenset({"resources", "constraints", "primitive"})
 """The elements that make up most of a large configuration, and that most changes leave alone."""
@@ -19,6 +20,8 @@ def search_tree[Finding](inspect: Callable[[Element], Iterable[Finding]]) -> Cal
 
     def search(element: Element) -> tuple[Finding, ...]:
         findings = list(inspect(element))
+        if element.tag == "resources":
+            return (*findings, *chain.from_iterable(map_cached(recall, element.children)))
         for child in element.children:
             findings += recall(child) if child.tag in _REMEMBERED_TAGS else search(child)
         return tuple(findings)

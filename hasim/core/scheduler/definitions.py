@@ -4,7 +4,7 @@ Most runs follow a change of the status or of one resource, so nearly all primit
 definition with a rule or a reference can depend on anything, and is read again in every run.
 """
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable
 from functools import wraps
 from typing import Any, Final, NamedTuple
 
@@ -20,8 +20,6 @@ MAX_DEFINITIONS: Final = 2000
 """The number of remembered primitives and instances at which all are forgotten."""
 MAX_SETTINGS: Final = 4
 """The number of different cluster options and defaults for which definitions are remembered."""
-MAX_RESULTS: Final = 64
-"""The number of results of `cache_by_definition` at which those of a primitive are forgotten."""
 
 DEFINED_FIELDS: Final = (
     *("agent_class", "provider", "type", "is_remote_connection", "operations", "operation_by_key", "ambiguous"),
@@ -92,22 +90,17 @@ def _describe_place(parent: Resource | None) -> object:
     return top.element, top.clone_max if isinstance(top, Clone) else None
 
 
-def cache_by_definition[*Arguments, Value](
-    function: Callable[[Primitive, *Arguments], Value],
-) -> Callable[[Primitive, *Arguments], Value]:
-    """Memoize a function of a primitive's definition and of hashable arguments. Callers must not change the result."""
+def cache_by_definition[Value](function: Callable[[Primitive], Value]) -> Callable[[Primitive], Value]:
+    """Memoize a function that depends only on a primitive's definition. The result is shared between runs."""
+    name = function.__qualname__
 
     @wraps(function)
-    def recall(resource: Primitive, *arguments: *Arguments) -> Value:
-        derived = resource.derived
-        if derived is None:
-            return function(resource, *arguments)
-        key: Hashable = function, arguments
-        value: Value | None = derived.get(key)
-        if value is None:
-            if len(derived) >= MAX_RESULTS:
-                derived.clear()
-            value = derived[key] = function(resource, *arguments)
+    def recall(resource: Primitive) -> Value:
+        if resource.derived is None:
+            return function(resource)
+        if name not in resource.derived:
+            resource.derived[name] = function(resource)
+        value: Value = resource.derived[name]
         return value
 
     return recall

@@ -46,7 +46,8 @@ def _apply_template(primitive: Element, templates: dict[str, Element]) -> Elemen
 
 def read_agent_names(primitive: Element) -> tuple[str, str, str]:
     """Return the class, provider, and type of a primitive's agent. A missing part is an empty string."""
-    return primitive.get("class") or "", primitive.get("provider") or "", primitive.get("type") or ""
+    attributes = primitive.attributes
+    return attributes.get("class", ""), attributes.get("provider", ""), attributes.get("type", "")
 
 
 def find_primitive_reference(cib: Cib, resource: str) -> PrimitiveReference | None:

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
@@ -160,7 +160,7 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
 def _list_histories(lrm_resources: Element) -> tuple[list[_Entries], list[Element]]:
     """Return the histories of a node, and the elements of those that name a launcher."""
     elements = lrm_resources.all("lrm_resource")
-    return list(map(_read_entries, elements)), [element for element in elements if "container" in element.attributes]
+    return map_cached(_read_entries, elements), [element for element in elements if "container" in element.attributes]
 
 
 def _link_orphan_to_launcher(cluster: WorkingSet, element: Element) -> None:

@@ -343,9 +343,11 @@ def find_agent(agent_class: str, provider: str, type_: str, stub_agents: Collect
     Any other OCF agent is run as a script, whose file may be missing on a machine.
     """
     name = format_agent_name(agent_class, provider, type_)
+    if name in _agents and name not in stub_agents:
+        return _agents[name]
     if is_stub(name, stub_agents):
         return _agents[FENCE_STUB if agent_class == "stonith" else "stand-in"]
-    return _agents.get(name) or _agents.get(SCRIPT if agent_class == "ocf" else f"{agent_class}:*")
+    return _agents.get(SCRIPT if agent_class == "ocf" else f"{agent_class}:*")
 
 
 def find_installed_agent(

@@ -271,12 +271,12 @@ def on_result(sim: Simulation, event: ScheduledEvent[events.OperationCompleted])
         sim.schedule(RESEND_DELAY_MS, events.OperationCompleted(result=outcome), node)
         return
     updates = controller.updates + 2  # This number appears only in the log.
-    set_controller(sim, host, updates=updates)
-    request = outcome.request
+    request, stop_parameters = outcome.request, controller.stop_parameters
     if request.operation in _STOP_PARAMETER_SOURCES and not operation_history.is_failure(outcome):
         key = node, request.resource
-        if controller.stop_parameters.get(key) != request.parameters:
-            set_controller(sim, host, stop_parameters={**controller.stop_parameters, key: request.parameters})
+        if stop_parameters.get(key) != request.parameters:
+            stop_parameters = {**stop_parameters, key: request.parameters}
+    set_controller(sim, host, updates=updates, stop_parameters=stop_parameters)
     _log_result(sim, host, node, outcome, updates)
     _record_result(sim, node, outcome)
     if (delay_ms := get_delivery_delay(sim, host)) or is_frozen(sim, host, "corosync", "based"):

@@ -1,6 +1,7 @@
 """The operation histories that a controller maintains for its node and writes to the CIB."""
 
 from collections.abc import Mapping
+from functools import lru_cache
 from sys import intern
 from types import MappingProxyType
 
@@ -100,24 +101,30 @@ def _compute_partial_digests(sim: Simulation, node: str, request: OperationReque
         metadata = read_metadata(machine, request.provider, request.type)
         declared_names = tuple(entry.get("name") or "" for entry in list_entries(metadata, "parameter"))
         reloadable = find_reloadable(metadata)
-    restart_attributes = _compute_restart_digest(request, declared_names, reloadable)
-    return restart_attributes | _compute_secure_digest(request, declared_names)
+    restart_names, secret_names = _classify_parameters(declared_names, reloadable)
+    return _compute_restart_digest(request, restart_names) | _compute_secure_digest(request, secret_names)
 
 
-def _compute_restart_digest(
-    request: OperationRequest, declared_names: tuple[str, ...], reloadable: frozenset[str] | None
-) -> dict[str, str]:
+@lru_cache(maxsize=256)
+def _classify_parameters(
+    declared_names: tuple[str, ...], reloadable: frozenset[str] | None
+) -> tuple[tuple[str, ...] | None, tuple[str, ...]]:
+    """Return the parameters that need a restart, or None if the agent cannot reload, and the secret ones."""
+    names = declared_names[::-1]
+    restart_names = None if reloadable is None else tuple(name for name in names if name not in reloadable)
+    return restart_names, tuple(name for name in names if name in SECRET_PARAMETERS)
+
+
+def _compute_restart_digest(request: OperationRequest, restart_names: tuple[str, ...] | None) -> dict[str, str]:
     """Return the parameters that need a restart and their digest, for agents that can reload."""
-    if reloadable is None or request.interval:
+    if restart_names is None or request.interval:
         return {}
-    restart_names = [name for name in reversed(declared_names) if name not in reloadable]
     digest = compute_parameter_digest(request.parameters, only=restart_names)
     return {"op-force-restart": intern(f"  {' '.join(restart_names)}  "), "op-restart-digest": digest}
 
 
-def _compute_secure_digest(request: OperationRequest, declared_names: tuple[str, ...]) -> dict[str, str]:
+def _compute_secure_digest(request: OperationRequest, secret_names: tuple[str, ...]) -> dict[str, str]:
     """Return the names of an agent's secret parameters, and the digest of the remaining parameters."""
-    secret_names = [name for name in reversed(declared_names) if name in SECRET_PARAMETERS]
     if not secret_names:
         return {}
     values = {**request.parameters, **request.meta}

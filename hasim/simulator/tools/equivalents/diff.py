@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from hasim.core.cib import Cib, Element
+from hasim.core.cib.ids import list_ids
 from hasim.core.moves import is_clearable
 from hasim.simulator.tools.equivalents.changes import (
     AttributeChange,
@@ -273,7 +274,7 @@ def _list_deleted_members(old: Element, new: Element, resources: Element) -> lis
 
 def _is_moved(changes: Sequence[Change], other: Element) -> bool:
     """Return whether a deleted (or created) resource also exists elsewhere in the other configuration."""
-    ids = {descendant.id for descendant in other.walk() if descendant.id}
+    ids = set(list_ids(other))
     elements = (change.element for change in changes if isinstance(change, ObjectDeletion | ObjectCreation))
     return any(inner.id in ids for top in elements for inner in top.walk() if inner.tag in ("clone", *_MEMBERS))
 

@@ -205,6 +205,8 @@ def _collect_resource_ids(parent: Element) -> Iterator[str]:
 
 def _collect_history_ids(cib: Cib) -> Iterator[str]:
     """Yield the IDs of primitives that have operations in the status section, including cloned primitives."""
+    if not cib.status.children:
+        return
     configured = {element.id for element in cib.resources.walk() if element.tag == "primitive"}
     for history in (element for element in cib.status.walk() if element.tag == "lrm_resource"):
         name = history.id.partition(":")[0]

@@ -265,7 +265,8 @@ class ProgramRecorder:
         current = self._open[-1]
         old, self._state = self._state, _State.capture(self._sim)
         machines = self._state.machines
-        changed = [name for name, was in old.machines.items() if not has_same_resources(was, machines.get(name, was))]
+        touched = [(name, was) for name, was in old.machines.items() if machines.get(name, was) is not was]
+        changed = [name for name, was in touched if not has_same_resources(was, machines[name])]
         has_changed = bool(changed) or old.others != self._state.others
         if not has_changed and old.event_count != self._state.event_count:
             changed.append(current.run.node)  # The change comes later, as when a server ends gracefully.

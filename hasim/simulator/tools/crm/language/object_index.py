@@ -6,7 +6,8 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 
 from hasim.core.cib import Element
-from hasim.core.cib.tree_search import search_tree, select_elements
+from hasim.core.cib.ids import list_ids
+from hasim.core.cib.tree_search import select_elements
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
     CHILD_TAGS,
@@ -57,7 +58,6 @@ def list_cib_objects(configuration: Element) -> list[CibObject]:
 
 
 _select_objects = select_elements(lambda element: element.tag in BY_TAG)
-_list_ids = search_tree(lambda element: [element.id] if element.id else [])
 
 
 def _collect(parent: Element, path: tuple[Element, ...], container: CibObject | None) -> Iterator[CibObject]:
@@ -137,7 +137,7 @@ class ObjectIndex:
     @cached_property
     def known_ids(self) -> frozenset[str]:
         """All ids in use."""
-        return frozenset(_list_ids(self.configuration))
+        return frozenset(list_ids(self.configuration))
 
     def copy_ids(self) -> set[str]:
         """Return a mutable copy of the set of IDs in use."""

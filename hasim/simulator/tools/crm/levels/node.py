@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.cluster_connection import NotConnectedError
+from hasim.core.cib.ids import list_ids
 from hasim.simulator.linux.programs.registry import lookup
 from hasim.simulator.tools.crm.arguments import get_node_id, is_known_node, manage_attribute, validate_names
 from hasim.simulator.tools.crm.command_tree import CommandError, CommandLevel
@@ -155,7 +156,8 @@ def _store(shell: CrmShell, change: Callable[[Cib], Cib]) -> bool:
 
 def _apply_standby(cib: Cib, nodes: list[str], reboot: bool) -> Cib:
     ids = [node.id for node in cib.nodes.all("node") if node.get("uname") in nodes]
-    used = {element.id for element in cib.root.walk() if element.id}
+    used = set(list_ids(cib.configuration))
+    used.update(element.attributes.get("id", "") for element in cib.status.walk())
     primary, other = ("status", "nodes") if reboot else ("nodes", "status")
     for id_ in ids:
         cib = _edit_sets(cib, other, id_, _remove_standby)

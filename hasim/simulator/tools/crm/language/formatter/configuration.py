@@ -53,6 +53,7 @@ class ConfigFormatter:
         )
         self.fault = ""
         """The error message for an unclosed quote, or an empty string. If it is set, crm prints no statements."""
+        self._check_primitive = _make_primitive_check(schema)
         self._providers: dict[str, list[str]] = {}
         self.in_words: dict[int, bool] = {}
         try:
@@ -86,18 +87,25 @@ class ConfigFormatter:
     def _is_expressible(self, item: CibObject) -> bool:
         """Return whether a statement can express an object, reusing the answer for an unchanged primitive."""
         if item.element.tag == "primitive" and not self.parse_context.referenced and self._finds_provider(item.element):
-            if _make_primitive_check(self.schema)(item.element):
+            if self._check_primitive(item.element):
                 return True
         return _can_round_trip(item, self.parse_context)
 
     def _finds_provider(self, primitive: Element) -> bool:
         """Return whether the statement of a primitive names its provider, or the node has the one that it implies."""
-        type_ = primitive.get("type") or ""
-        if format_agent(primitive) != type_:
+        type_ = _find_bare_type(primitive)
+        if type_ is None:
             return True
         if type_ not in self._providers:
             self._providers[type_] = find_providers(type_)
         return "heartbeat" in self._providers[type_]
+
+
+@cache_by_identity(2000)
+def _find_bare_type(primitive: Element) -> str | None:
+    """Return the type of a primitive if its statement names neither the class nor the provider."""
+    type_ = primitive.get("type") or ""
+    return type_ if format_agent(primitive) == type_ else None
 
 
 @cache
