@@ -72,7 +72,8 @@ def read_parameters(primitive: Element, configuration: Element, rules: RuleConte
     node and the time. The default, the first node at time 0, suits only questions about the configuration as a whole.
     For a machine, use `read_node_parameters`.
     """
-    ancestors = index_ancestors(configuration).get(primitive.id.partition(":")[0], ())
+    nested = index_ancestors(configuration)
+    ancestors = nested.get(primitive.id.partition(":")[0], ()) if nested else ()
     if not ancestors and (values := _read_own_parameters(primitive)) is not None:
         return values
     return _evaluate_parameters(primitive, ancestors, rules or _build_default_context(configuration))
@@ -112,6 +113,8 @@ def index_ancestors(configuration: Element) -> Mapping[str, tuple[Element, ...]]
     """Map the ID of each nested primitive to the group, clone, or bundle around it, innermost first."""
     ancestors: dict[str, tuple[Element, ...]] = {}
     for top in (configuration.first("resources") or Element("resources")).children:
+        if top.tag == "primitive":
+            continue
         for primitive in top.all("primitive"):
             ancestors[primitive.id] = (top,)
         for group in top.all("group"):

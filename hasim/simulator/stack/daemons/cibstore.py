@@ -21,7 +21,7 @@ from hasim.simulator.stack.world import Simulation
 FEATURE_SETS = {Dialect.V1_1: "3.0.14", Dialect.V2_1: "3.16.1", Dialect.V3_0: "3.20.1"}
 PATH = "/var/lib/pacemaker/cib/cib.xml"
 SCHEMAS = {Dialect.V1_1: "pacemaker-2.10", Dialect.V2_1: "pacemaker-3.9", Dialect.V3_0: "pacemaker-4.0"}
-_SECTION_START = re.compile(r"(?=\n    <\w)")
+_SECTION_START = re.compile(r"(\n    <\w)")
 
 
 def create_empty_cib(dialect: Dialect, stickiness: int = 0) -> Cib:

@@ -83,7 +83,7 @@ def _is_same_section(before: Cib, after: Cib, name: str) -> bool:
     """Return whether a section is equivalent in both configurations."""
     first, other = _extract_section(before, name), _extract_section(after, name)
     if name != "rsc_defaults":
-        first = first.with_section(after.rsc_defaults)
+        first, other = first.with_section(after.rsc_defaults), other.with_section(after.rsc_defaults)
     if first.configuration == other.configuration:
         return True
     if _list_resource_ids(first) != _list_resource_ids(other):  # Normalizing a large section is slow.
