@@ -56,6 +56,16 @@ def test_primitive_follows_the_group_that_it_moves_into() -> None:
     assert describe(moved) == describe(copy_document(moved))
 
 
+def test_replicas_follow_their_bundle() -> None:
+    inside = f'<podman image="i" replicas="2"/><network ip-range-start="10.0.0.1"/>{primitive("a")}'
+    document = cib(f'<bundle id="b">{inside}</bundle>')
+    assert describe(document) == describe(document) == describe(copy_document(document))
+    (bundle,) = document.resources.children
+    meta = cib(collective("group", "g", "", priority=2)).resources.children[0].children[0]
+    changed = document.edit(bundle, bundle.with_child(meta))
+    assert {leaf.priority for leaf in unpack_cluster(changed, NOW).leaves()} == {2}
+
+
 UNTIL_NOW = '<rule id="r" score="1"><date_expression id="d" operation="lt" end="2024-01-01"/></rule>'
 TIMED = f'<meta_attributes id="m">{UNTIL_NOW}<nvpair id="p" name="priority" value="7"/></meta_attributes>'
 DUMMY = '<primitive id="a" class="ocf" provider="pacemaker" type="Dummy">{}</primitive>'

@@ -35,7 +35,7 @@ _select_variable = select_elements(
 
 
 class _Definition(NamedTuple):
-    """A primitive's element, the group or clone around it, and the values of `DEFINED_FIELDS`."""
+    """A primitive's element, the resource around it, and the values of `DEFINED_FIELDS`."""
 
     element: Element
     place: object
@@ -70,9 +70,9 @@ class KnownDefinitions:
 
     def add(self, primitive: Primitive) -> None:
         """Remember a primitive that has just been read, unless its definition can change by itself."""
-        if self._definitions is None or primitive.removed or primitive.bundle is not None:
+        if self._definitions is None or primitive.removed:
             return
-        if _select_variable(primitive.top.element):
+        if _select_variable((primitive.bundle or primitive.top).element):
             return
         if len(self._definitions) >= MAX_DEFINITIONS:
             self._definitions.clear()
@@ -87,7 +87,7 @@ def _describe_place(parent: Resource | None) -> object:
     if parent is None:
         return None
     top = parent.top
-    return top.element, top.clone_max if isinstance(top, Clone) else None
+    return (parent.bundle or top).element, top.clone_max if isinstance(top, Clone) else None
 
 
 def cache_by_definition[Value](function: Callable[[Primitive], Value]) -> Callable[[Primitive], Value]:

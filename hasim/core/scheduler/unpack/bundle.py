@@ -43,7 +43,7 @@ def make_bundle(builder: ResourceBuilder, element: Element) -> Bundle | None:
     bundle.interleave = is_true(bundle.meta.get("interleave"))
     bundle.notify = is_true(bundle.meta.get("notify"))
     if config.primitive is not None:
-        clone = builder.make_clone(build_clone(config, config.primitive), bundle)
+        clone = builder.make_clone(build_clone(config), bundle)
         if clone is None:
             builder.cluster.by_id.pop(bundle.id, None)
             return None
@@ -122,13 +122,15 @@ def _connect(builder: ResourceBuilder, bundle: Bundle, config: BundleConfig, rep
 
 def _get_guest_node(cluster: WorkingSet, name: str) -> Node:
     """Return a container's guest node, creating it if necessary. All other resources are banned from it."""
+    was_known = cluster.node(name) is not None
     node = add_remote_node(cluster, name)
     cause = cluster.cause(CauseKind.LAUNCHER, -INFINITY)
     node.default_entry.put(-INFINITY, cause)
     node.default_entry.discovery = ResourceDiscovery.NEVER
-    for top in cluster.resources:
-        for resource in top.walk():
-            _ban_and_skip_probes(resource, node)
+    if was_known:  # No resource has a score on a new node yet.
+        for top in cluster.resources:
+            for resource in top.walk():
+                _ban_and_skip_probes(resource, node)
     return node
 
 

@@ -8,11 +8,13 @@ Corresponds to `create_container_resource` in Pacemaker.
 """
 
 from dataclasses import dataclass, field
+from functools import lru_cache
 from ipaddress import ip_address
 
 from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.scheduler.remote import build_connection
 
@@ -23,6 +25,8 @@ MAX_REPLICAS = 10_000
 _REMOTE_PORT = "3121"
 _HOST_NAME = "#uname"
 """A placeholder for the host's address, used to connect to a container that has no address."""
+_reuse_element = lru_cache(maxsize=200)
+"""An unchanged bundle yields the same elements in each run, so that their definitions are remembered."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,9 +38,9 @@ class _Mount:
     """Whether each replica gets its own subdirectory of `source`."""
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class BundleConfig:
-    """The options of one bundle."""
+    """The options of one bundle. They do not change once they have been read."""
 
     name: str
     agent: str
@@ -76,6 +80,7 @@ class BundleConfig:
         return "".join(f" --add-host={self.name}-{number}:{address}" for number, address in pairs)
 
 
+@cache_by_identity(100)
 def read_bundle(element: Element) -> BundleConfig | None:
     """Parse a bundle's options, or return None if they are invalid. Raises CibError for too many replicas."""
     container = next(iter(element.all(*AGENTS)), None)
@@ -162,8 +167,10 @@ def _increment_address(address: str) -> str:
     return str(parsed + 1)
 
 
-def build_clone(config: BundleConfig, primitive: Element) -> Element:
+@_reuse_element
+def build_clone(config: BundleConfig) -> Element:
     """Return the configuration of the clone of the bundled primitive."""
+    assert config.primitive is not None
     name = f"{config.name}-{'master' if config.promoted_max else 'clone'}"
     meta = {
         "ordered": "true",
@@ -173,9 +180,10 @@ def build_clone(config: BundleConfig, primitive: Element) -> Element:
     }
     if config.promoted_max:
         meta |= {"promotable": "true", "promoted-max": str(config.promoted_max)}
-    return Element("clone", {"id": name}, (build_set("meta_attributes", f"{name}-meta", meta), primitive))
+    return Element("clone", {"id": name}, (build_set("meta_attributes", f"{name}-meta", meta), config.primitive))
 
 
+@_reuse_element
 def build_container(config: BundleConfig, number: int, address: str) -> Element:
     """Return the configuration of the container of one replica."""
     mounts = [_get_mount_source(config, mount, number) for mount in config.mounts if mount.per_replica]
@@ -223,6 +231,7 @@ def _build_run_options(config: BundleConfig, number: int, address: str) -> str:
     return f"{text} {config.build_host_options()}"
 
 
+@_reuse_element
 def build_address(config: BundleConfig, number: int, address: str) -> Element:
     """Return the configuration of the IP address of one replica."""
     values = {"ip": address}
@@ -233,6 +242,7 @@ def build_address(config: BundleConfig, number: int, address: str) -> Element:
     return _build_primitive(name, "IPaddr2", f"{config.name}-attributes-{number}", values)
 
 
+@_reuse_element
 def build_replica_connection(config: BundleConfig, name: str, container: str, address: str) -> Element:
     """Return the configuration of the connection to the guest node `name` inside the container of one replica."""
     parameters = {"addr": address or _HOST_NAME, "port": config.control_port or _REMOTE_PORT}
