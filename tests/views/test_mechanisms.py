@@ -9,6 +9,7 @@ from hasim.cluster import Cluster
 from hasim.session import Session
 from hasim.simulator.stack.status import records
 from hasim.views.cluster_builder import build_cluster_view
+from hasim.views.diagram import obstacles
 from hasim.views.diagram.score_overlay import build_score_overlay
 from hasim.views.diagram.serialize import serialize_view
 from hasim.views.mechanisms import Mechanisms
@@ -418,3 +419,24 @@ def test_failed_fencing_is_one_line_with_the_unclean_state() -> None:
     (row,) = (row for row in draw(session)["nodes"][1]["restrictions"] if row["id"] == "power-switch")
     assert (row["note"], list_facts(session, "node2")) == ("start failed", [])
     assert row["detail"].startswith("(fail count INFINITY): Fence agent did not complete")
+
+
+def test_obstacles_do_not_depend_on_earlier_questions() -> None:
+    cluster = Cluster(["a", "b"])
+    for name in ("db", "app", "web"):
+        cluster.add_resource(name)
+    cluster.run("a", "crm configure colocation one inf: app db; crm configure colocation two inf: web app")
+    cluster.stop("db")
+    source = build_cluster_view(cluster).scheduler_input
+    assert source is not None
+
+    def ask(*names: str) -> dict[tuple[str, str], str]:
+        obstacles._start_search.cache_clear()
+        obstacles._find_obstacles.cache_clear()
+        return {(name, node): obstacles.label_obstacle(source, name, node, "en") for name in names for node in "ab"}
+
+    labels = ask("db", "app", "web")
+    assert labels == ask("web") | ask("app") | ask("db")
+    assert labels["db", "a"] == ""  # Its target role stops it on every node.
+    assert "db" in labels["app", "a"]
+    assert "app" in labels["web", "b"]
