@@ -6,7 +6,7 @@ from hasim.core.cib import Cib
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import OnFail
-from hasim.core.scheduler import Decision
+from hasim.core.scheduler import Decision, schedule
 from hasim.explain import categories
 from hasim.explain.cause import Cause, CauseDepth, list_cause_changes
 from hasim.explain.causes.activity import note_fencing
@@ -21,7 +21,6 @@ from hasim.explain.scheduling.reason_text import describe_reason
 from hasim.explain.situations import Situation
 from hasim.explain.statement import ACTUAL_STATE, Statement
 from hasim.i18n import format_list
-from hasim.simulator.stack.daemons.transition_engine import schedule_cached
 
 _BANS = categories.FAILURE_BAN | categories.CONSTRAINT_BAN
 
@@ -112,7 +111,7 @@ def _state_absence(search: BlockerSearch, node: Node, lang: str) -> Statement | 
 
 def explain_fencing(cib: Cib, now: int, name: str, lang: str, *, zone: tzinfo = UTC) -> str:
     """Return the reason why the scheduler decided to fence a node, or "" if it did not."""
-    decision = schedule_cached(cib, now, zone)  # The DC has usually made this decision.
+    decision = schedule(cib, now, zone=zone)
     rows = [row for row in decision.summary.fencing if row.node == name]
     if not rows:
         return ""
