@@ -19,6 +19,7 @@ from hasim.core.failcount import FAILURE_PREFIXES, read_set_fail_counts, sum_fai
 from hasim.core.node import Node
 from hasim.core.resource import Primitive
 from hasim.core.roles import Role
+from hasim.core.scheduler.time_dependence import find_stable_end
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.i18n.display import display_text
@@ -122,7 +123,12 @@ def read_status(world: World, node: str) -> ClusterStatus | None:
 
 def read_cib_status(cib: Cib, now: int, timezone: str = "UTC") -> ClusterStatus:
     """Return the state of the cluster according to a copy of the CIB, at a time in epoch seconds."""
+    if now < find_stable_end(cib):  # sbd asks every second, and an animation for every frame.
+        now = _get_first_times(cib).setdefault(timezone, now)
     return _build_status(_StatusKey(cib, now, timezone))
+
+
+_get_first_times: Callable[[Cib], dict[str, int]] = cache_by_identity(64)(lambda _: {})
 
 
 def read_statuses(world: World) -> dict[str, ClusterStatus]:
