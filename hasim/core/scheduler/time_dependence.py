@@ -7,7 +7,7 @@ from hasim.core.cib.duration import parse_duration, to_seconds
 from hasim.core.cib.element import Element
 from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 from hasim.core.cib.tree_search import select_elements
-from hasim.core.scheduler.history.result_codes import ExecutionStatus, is_negative_probe
+from hasim.core.scheduler.history.result_codes import is_unsurprising
 from hasim.core.scheduler.history.status import read_entry
 
 _TIMERS = ("shutdown-lock", "node-pending-timeout")
@@ -46,9 +46,5 @@ def _find_first_on_node(lrm_resources: Element) -> float:
 @cache_by_identity(8000)
 def _find_first_failure(history: Element) -> float:
     """Return the epoch time of the first entry that the scheduler could ignore once it has expired, or inf."""
-    first = inf
-    for entry in map(read_entry, history.all("lrm_rsc_op")):
-        is_expected = entry.status == ExecutionStatus.DONE and entry.rc == entry.expected_rc
-        if not is_expected and not is_negative_probe(entry):
-            first = min(first, entry.last_rc_change)
-    return first
+    entries = map(read_entry, history.all("lrm_rsc_op"))
+    return min((entry.last_rc_change for entry in entries if not is_unsurprising(entry)), default=inf)

@@ -7,10 +7,10 @@ from math import inf
 from typing import NamedTuple
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
-from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.failure_expiry import apply_failure_timeout
+from hasim.core.scheduler.history.status import find_state_node
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.replay.history.node_facts import extract_node_facts, remove_routine_histories
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.fencing.state import FencePhase
@@ -25,6 +25,7 @@ class _Report(NamedTuple):
 
     root: Element
     states: dict[str, str]
+    offline_ids: frozenset[str]
     start: int
     end: float
 
@@ -112,11 +113,18 @@ class NodeStateReader:
             if last_cib is cib and last_report.is_valid_at(now):
                 return last_report
 
-        root = extract_node_facts(cib)
+        facts = extract_node_facts(cib)
+        report = self._find_report(remove_routine_histories(facts, ()), now, world.timezone)
+        if not report.offline_ids:
+            return report
+        # A node that is not online is unclean if anything is active there.
+        return self._find_report(remove_routine_histories(facts, report.offline_ids), now, world.timezone)
+
+    def _find_report(self, root: Element, now: int, timezone: str) -> _Report:
         for report in self._unpacked:
             if report.is_valid_at(now) and report.root == root:
                 return report
-        report = _unpack(root, now, world.timezone)
+        report = _unpack(root, now, timezone)
         self._unpacked.appendleft(report)
         return report
 
@@ -134,7 +142,9 @@ def _unpack(root: Element, now: int, timezone: str) -> _Report:
     in_standby = [node for node in cluster.nodes if node.standby]
     for leaf, node in product(cluster.leaves(), in_standby):
         apply_failure_timeout(leaf, node)
-    return _Report(root, states, start=now, end=cluster.recheck_by or inf)
+    found = ((state.id, find_state_node(cluster, state)) for state in cluster.node_states)
+    offline_ids = frozenset(id_ for id_, node in found if node is None or not node.online)
+    return _Report(root, states, offline_ids, start=now, end=cluster.recheck_by or inf)
 
 
 def _find_quorate_partitions(world: World | Simulation) -> dict[str, set[str]]:
@@ -154,37 +164,3 @@ def _classify_member(name: str, reported: str, partitions: Mapping[str, set[str]
     if any(members.isdisjoint(partitions[name]) for members in partitions.values()):
         return "split"
     return {"pending": "offline", "unclean": "online"}.get(reported, reported)
-
-
-@select_elements
-def _select_node_influences(element: Element) -> bool:
-    """Select the elements that let the operations of a resource decide the state of a node."""
-    name = element.get("name")
-    if element.tag == "bundle" or element.get("type") == "remote" or name == "remote-node":
-        return True
-    return element.get("on-fail") == "standby" or (name == "on-fail" and element.get("value") == "standby")
-
-
-@cache_by_identity(32)
-def extract_node_facts(cib: Cib) -> Element:
-    """Return a CIB without what cannot affect the states and the attributes of its nodes, so that more are equal."""
-    configuration = _reduce_configuration(cib.configuration)
-    attributes = {**cib.root.attributes, "num_updates": "0"}
-    if configuration is cib.configuration:
-        return Element("cib", attributes, cib.root.children)
-    states = map(_remove_history, cib.status.all("node_state"))
-    return Element("cib", attributes, (configuration, cib.status.with_children(states)))
-
-
-@cache_by_identity(16)
-def _reduce_configuration(configuration: Element) -> Element:
-    """Remove the resources and the constraints, unless operations can affect nodes, as with on-fail=standby."""
-    if _select_node_influences(configuration):
-        return configuration
-    cib = Cib(Element("cib", {}, (configuration,)))
-    return cib.with_section(Element("resources")).with_section(Element("constraints")).configuration
-
-
-@cache_by_identity(128)
-def _remove_history(state: Element) -> Element:
-    return state.with_children(state.all("transient_attributes"))

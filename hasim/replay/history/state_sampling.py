@@ -17,7 +17,8 @@ from hasim.core.moves import read_ban_ends
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.replay.history.node_states import NodeStateReader, extract_node_facts
+from hasim.replay.history.node_facts import extract_node_facts
+from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.inputs import RunAction, SessionInput
 from hasim.replay.log.steps import Step, apply_within_budget
 from hasim.simulator.linux.machine import Machine

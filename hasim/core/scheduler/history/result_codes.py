@@ -71,6 +71,12 @@ def is_negative_probe(operation: HistoryEntry) -> bool:
     return operation.is_probe and is_stopped and not operation.id.endswith("_last_failure_0")
 
 
+def is_unsurprising(operation: HistoryEntry) -> bool:
+    """Return whether an operation has ended as expected, or is a negative probe."""
+    is_expected = operation.status == ExecutionStatus.DONE and operation.rc == operation.expected_rc
+    return is_expected or is_negative_probe(operation)
+
+
 def read_result(operation: HistoryEntry) -> RecordedResult:
     """Wrap a history entry in a `RecordedResult`, without remapping its result."""
     is_probe = operation.is_probe
