@@ -13,6 +13,7 @@ from math import ceil
 from typing import Any, Final, NamedTuple
 
 import networkx as nx
+import numpy as np
 from matplotlib.path import Path
 
 from hasim.plotting._axes import SMALL_FONT_SCALE, measure_text, mix_colors
@@ -209,9 +210,10 @@ class Shapes(NamedTuple):
     def build_path(self) -> Path:
         """Return the outlines as one path."""
         unit = Path.circle((0.5, 0.5), 0.5) if self.is_round else Path.unit_rectangle()
-        vertices: Any = unit.vertices
-        paths = [Path(vertices * (rect.width, rect.height) + (rect.left, rect.top), unit.codes) for rect in self.rects]
-        return Path.make_compound_path(*paths)
+        boxes = np.array([(rect.width, rect.height, rect.left, rect.top) for rect in self.rects]).reshape(-1, 1, 4)
+        vertices = unit.vertices * boxes[..., :2] + boxes[..., 2:]
+        codes: Any = unit.codes
+        return Path(vertices.reshape(-1, 2), np.tile(codes, len(self.rects)))
 
 
 type PlainMark = Label | Box | Rule | Segments | Hatch | Shapes

@@ -469,14 +469,15 @@ def _backdate_outages(samples: Iterable[StateSample], latest: SampledConfigurati
         for part in parts:
             if not part.is_web_server:
                 successors.pop(part.id, None)
+    catalog = None
+    joined: list[tuple[str, str]] = []
     for sample in samples:
-        catalog = sample.catalog
+        if sample.catalog is not catalog:
+            catalog = sample.catalog
+            joined = list(_list_joined_services(catalog, successors))
         down: dict[str, str] = {}
         providers: dict[str, tuple[str, ...]] = {}
-        for service in catalog.services:
-            successor = next(filter(None, map(successors.get, catalog.members[service])), None)
-            if successor is None or successor in catalog.resources:
-                continue
+        for service, successor in joined:
             if service in sample.down:
                 down[successor] = sample.down[service]
             elif service in sample.providers and successor != latest.website:  # A website has its client's view.
@@ -486,6 +487,14 @@ def _backdate_outages(samples: Iterable[StateSample], latest: SampledConfigurati
             yield replace(sample, down={**sample.down, **down}, providers={**sample.providers, **providers})
         else:
             yield sample
+
+
+def _list_joined_services(catalog: SampledConfiguration, successors: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield each service that has joined a group or clone that did not exist yet, and that successor."""
+    for service in catalog.services:
+        successor = next(filter(None, map(successors.get, catalog.members[service])), None)
+        if successor is not None and successor not in catalog.resources:
+            yield service, successor
 
 
 def _list_started(sample: StateSample, earlier: Set[str]) -> set[str]:
@@ -533,6 +542,9 @@ def _rank_service(service: Service) -> tuple[bool, ...]:
 
 def find_service_spans(samples: Sequence[StateSample], resource: str, end_ms: int) -> tuple[ServiceSpan, ...]:
     """Return the periods in which the same nodes provided a resource or `WEBSITE`. An open one ends at `end_ms`."""
+    nodes = samples[0].providers.get(resource)
+    if nodes and all(sample.providers.get(resource) == nodes and resource not in sample.down for sample in samples):
+        samples = samples[:1]  # Most services of a large cluster are undisturbed.
     spans = []
     for _, provider, start, end in find_intervals(_read_providers(samples, resource)):
         is_current = end is None

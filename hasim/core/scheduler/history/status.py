@@ -151,9 +151,26 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
         return
     histories, launched = _list_histories(lrm_resources)
     for entries in histories:
-        _read_history(cluster, builder, node, entries)
+        resource = cluster.by_id.get(entries.name)
+        if entries.was_only_probed and isinstance(resource, Primitive) and _is_undisturbed(resource):
+            # In a large cluster, most histories only say that no probe is needed.
+            cluster.histories.append(
+                ResourceHistory(node, entries.element, entries.operations, entries.by_age, resource)
+            )
+            resource.known_on.add(node)
+            resource.next_role = resource.target_role
+        else:
+            _read_history(cluster, builder, node, entries)
     for element in launched:
         _link_orphan_to_launcher(cluster, element)
+
+
+def _is_undisturbed(resource: Primitive) -> bool:
+    """Return whether a primitive stands alone, and nothing has happened to it that a negative probe could affect."""
+    if resource.parent is not None or resource.role is Role.UNKNOWN or resource.cluster.options.shutdown_lock:
+        return False
+    has_events = resource.failed or resource.has_stop_request or resource.partial_source or resource.history_name
+    return not has_events and not resource.failure_timeout
 
 
 @cache_by_identity(64)
@@ -273,7 +290,7 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     role_elsewhere = resource.role
     resource.role = Role.UNKNOWN
     state = HistoryState(resource, history)
-    if entries.was_only_probed and not resource.failure_timeout:  # In a large cluster, most histories are like this.
+    if entries.was_only_probed and not resource.failure_timeout:
         resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
     else:
         for operation in entries.by_age:

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 from hasim.core.cib import Cib
+from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.world import Simulation, World
@@ -30,6 +31,17 @@ def find_viewpoint(world: World | Simulation, seen_from: str | None = None) -> V
 
     The default is the first node of the quorate partition, or else of the largest one.
     """
+    if seen_from is None and isinstance(world, World):
+        return _recall_viewpoint(world)
+    return _choose_viewpoint(world, seen_from)
+
+
+@cache_by_identity(4)
+def _recall_viewpoint(world: World) -> Viewpoint | None:
+    return _choose_viewpoint(world, None)
+
+
+def _choose_viewpoint(world: World | Simulation, seen_from: str | None) -> Viewpoint | None:
     nodes = list_cluster_nodes(world)
     if seen_from in world.nodes and seen_from not in nodes:  # A quorum server sees only itself.
         nodes = (seen_from,)
