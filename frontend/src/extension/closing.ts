@@ -19,6 +19,7 @@ const REPLY_TIMEOUT_MS = 3000;
 const CLICK_TIMEOUT_MS = 20_000; // a crowded server can take long over the learner's last click
 const KERNEL_POLL_MS = 1000;
 const MAX_IDLE_POLLS = 10;
+const MAX_SAVES = 8;
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -39,11 +40,11 @@ async function hasRunOwnCode({ content: notebook, context }: NotebookPanel, conn
 async function saveWork(app: JupyterFrontEnd, panel: NotebookPanel, connection: Connection): Promise<void> {
   markInterrupted(panel);
   await flushBackup(panel);
-  const saveChanges = async () => {
-    if (canAutosave(app, panel, connection) && panel.context.model.dirty) await panel.context.save();
-  };
-  await saveChanges();
-  await saveChanges(); // those that arrived during the first save
+  // Changes can arrive during a save, as when a finished step opens the next one.
+  for (let count = 0; count < MAX_SAVES && panel.context.model.dirty; count++) {
+    if (!canAutosave(app, panel, connection)) break;
+    await panel.context.save();
+  }
   // The copy names the file's new time. Waiting for it would let a late change make Jupyter ask whether to save.
   void flushBackup(panel);
 }
