@@ -35,8 +35,9 @@ def test_diagram_is_keyboard_accessible(lab_page: Any) -> None:
     lab_page.wait_for_board()
     keys = lab_page.page.keyboard
     lab_page.page.focus(".hasim-cluster-view")
-    keys.press("Tab")
-    assert lab_page.get_focused_selection() == "node:node1"
+    for selection in ("host:192.168.0.1", "node:node1"):  # The gateway is above the nodes.
+        keys.press("Tab")
+        assert lab_page.get_focused_selection() == selection
     keys.press("Enter")
     lab_page.page.wait_for_selector(".hasim-menu button:focus")
     keys.press("Escape")
