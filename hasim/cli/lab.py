@@ -109,6 +109,8 @@ def run(args: Namespace) -> ExitStatus:
         _report_copy_failure(report, folder, notebook, lang)
     if source:
         notebook = _import_configuration(folder, source, lang)
+        if args.tools:  # This notebook belongs to no edition.
+            os.environ["HASIM_TOOLS"] = args.tools
     elif is_session:
         notebook = _create_session_notebook(folder / SHARED_FOLDER / notebook.parent, args.lesson).relative_to(folder)
     _print_copy_report(report, folder, lang)

@@ -482,3 +482,12 @@ def test_notebook_and_autosaves_of_a_private_session_are_private(
     RecordKeeper().keep_answer("question", 1)
     files = list(notebook.parent.rglob("private*"))
     assert [path.stat().st_mode & 0o777 for path in files] == [0o600] * 5
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("opened")
+def test_imported_cluster_gets_the_chosen_tools(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HASIM_TOOLS", "crm")
+    (tmp_path / "shop.xml").write_text("<cib><configuration/><status/></cib>")
+    assert main(["lab", "--cib", str(tmp_path / "shop.xml"), "--tools", "pcs"]) == 0
+    assert notebooks.detect_command_language() == "pcs"
