@@ -11,7 +11,7 @@ pytestmark = pytest.mark.browser
 
 
 @pytest.mark.exhaustive
-def test_terminal_and_notices_do_not_move_diagram_or_plots(lab_page: LabPage) -> None:
+def test_commands_and_notices_do_not_move_diagram_or_plots(lab_page: LabPage) -> None:
     page = lab_page.page
     page.set_viewport_size(LAPTOP)
     lab_page.open_lab(browser.BOARD, "%%on node1\npkill -9 httpd")
@@ -28,7 +28,12 @@ def test_terminal_and_notices_do_not_move_diagram_or_plots(lab_page: LabPage) ->
     assert notice["y"] >= plots["y"] + plots["height"] - 1
     page.click(".hasim-resume")
     lab_page.open_tab("terminal")
+    PaneDriver(page).run("hostname")
+    # The terminal takes back the height that the diagram has passed to the plots.
+    with_terminal = [part.bounding_box() for part in parts]
+    assert with_terminal[0]["y"] == boxes[0]["y"]
+    assert with_terminal[2] == boxes[2]
     PaneDriver(page).run("crm node standby node1")
     lab_page.wait_for_resource("httpd", "node2")
     assert check_board(page) == []
-    assert [part.bounding_box() for part in parts] == boxes
+    assert [part.bounding_box() for part in parts] == with_terminal
