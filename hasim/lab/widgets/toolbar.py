@@ -29,7 +29,7 @@ from hasim.lab.widgets.base import (
 )
 from hasim.views.palette import THEME
 
-_MOVE_WIDTH_EM: Final = 8.2
+_MOVE_WIDTH_EM: Final = 8.7
 """The width of the Move button for a node name of up to `_SHORT_NAME_LENGTH` characters, and for a forced move."""
 _SHORT_NAME_LENGTH: Final = 5
 _CHARACTER_WIDTH_EM: Final = 0.55
