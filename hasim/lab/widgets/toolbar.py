@@ -33,7 +33,7 @@ _MOVE_WIDTH_EM: Final = 8.7
 """The width of the Move button for a node name of up to `_SHORT_NAME_LENGTH` characters, and for a forced move."""
 _SHORT_NAME_LENGTH: Final = 5
 _CHARACTER_WIDTH_EM: Final = 0.55
-_MAX_SHORT_NAMES_LENGTH: Final = 18
+_MAX_SHORT_NAMES_LENGTH: Final = 15
 """The characters of the longest resource and node names together, beyond which other buttons lose some width."""
 
 

@@ -137,3 +137,21 @@ def test_toolbar_is_complete_in_narrow_windows(lab_page: LabPage, lang: str) -> 
         controls = page.locator(".hasim-dock .hasim-toolbar > :visible").all()
         assert [each.inner_text() for each in controls if not each.evaluate(IS_COMPLETELY_VISIBLE)] == []
     lab_page.save_screenshot(f"narrow-toolbar-{lang}")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lang", ["en", "ja"])
+@pytest.mark.parametrize("resource", ["mailhost", "mail_server"])
+def test_toolbar_keeps_one_line_with_names_of_medium_length(lab_page: LabPage, resource: str, lang: str) -> None:
+    page = lab_page.page
+    page.set_viewport_size({"width": 1366, "height": 680})
+    cell = f"""\
+from hasim import Cluster
+from hasim.lab import Board
+cluster = Cluster(["host-01", "host-02"], lang="{lang}")
+cluster.add_resource("{resource}")
+Board(cluster)"""
+    lab_page.open_lab(cell, lang=lang)
+    read_plot(lab_page)
+    boxes = [each.bounding_box() for each in page.locator(".hasim-dock .hasim-toolbar > :visible").all()]
+    assert max(box["y"] for box in boxes) < min(box["y"] + box["height"] for box in boxes)
