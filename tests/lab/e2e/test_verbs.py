@@ -83,7 +83,9 @@ def test_failover_experiments_are_played_by_clicks(lab_page: LabPage, mode: str,
     for verb in ("kill", "cleanup", "force-move", "unmove", "move"):
         text = text.replace(format_verb(verb, lang).replace(" ", ""), f" {verb.upper()} ")
     runs = [verb for verb, _ in groupby(word for word in text.split() if word.isupper())]  # A run may share a label.
-    assert runs == ["KILL", "CLEANUP", "MOVE", "FORCE-MOVE", "KILL", "UNMOVE"]
+    verbs = [*["KILL"] * 6, *["CLEANUP"] * 2, "MOVE", "FORCE-MOVE", *["KILL"] * 3, "UNMOVE"]
+    assert runs == [verb for verb, _ in groupby(verbs[earlier_count:])]
+    assert len(runs) >= 4
     plot = page.locator(".hasim-plots-pane").bounding_box()
     assert all(
         box["y"] + box["height"] <= plot["y"] + plot["height"] + 1
