@@ -114,7 +114,7 @@ def leave_lesson_14(lab_page: LabPage) -> None:
 
 
 def check_lesson_14(lab_page: LabPage) -> None:
-    wait_for_tabs(lab_page.page, 3, "own")
+    wait_for_tabs(lab_page.page, 2, "own")
     lab_page.wait_for_resource("ledger", "node1")
     lab_page.save_screenshot("reopened-import")
 
