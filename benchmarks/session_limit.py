@@ -2,7 +2,7 @@
 
 python benchmarks/session_limit.py [INPUTS]
 
-It has 8 nodes and 50 resources, and one node goes into standby and back. The default takes about four minutes.
+It has 8 nodes and 50 resources, and one node goes into standby and back. The default takes about two minutes.
 """
 
 import resource
