@@ -108,9 +108,7 @@ def run(args: Namespace) -> ExitStatus:
     if report.failed:
         _report_copy_failure(report, folder, notebook, lang)
     if source:
-        notebook = _import_configuration(folder, source, lang)
-        if args.tools:  # This notebook belongs to no edition.
-            os.environ["HASIM_TOOLS"] = args.tools
+        notebook = _import_configuration(folder, source, lang, args.tools)
     elif is_session:
         notebook = _create_session_notebook(folder / SHARED_FOLDER / notebook.parent, args.lesson).relative_to(folder)
     _print_copy_report(report, folder, lang)
@@ -155,8 +153,10 @@ def _report_copy_failure(report: notebooks.LessonCopyReport, folder: Path, noteb
     print_error(message)  # The learner can still open and download their work.
 
 
-def _import_configuration(folder: Path, source: str, lang: str) -> Path:
+def _import_configuration(folder: Path, source: str, lang: str, tools: str | None) -> Path:
     """Return a notebook that imports the user's configuration. Raise CommandError if that cannot be read."""
+    if tools:  # This notebook belongs to no edition.
+        os.environ["HASIM_TOOLS"] = tools
     try:
         return create_import_notebook(folder, Path(source), lang)
     except OSError as error:

@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Callable
 from functools import cache
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Any
 
 
@@ -29,9 +29,9 @@ def replace[Value](value: Value, /, **changes: Any) -> Value:
 
 
 def make_replacer[Value](kind: type[Value], *names: str) -> Callable[..., Value]:
-    """Return a function of a value and of the new values of the named fields. It is four times as fast as `replace`.
+    """Return a function of a value and of the new values of the named fields. It is faster than `replace`.
 
-    The function is compiled, as the methods of a dataclass are.
+    The class must have at least two fields.
 
     >>> Point = dataclasses.make_dataclass("Point", ["x", "y"])
     >>> make_replacer(Point, "y")(Point(1, 2), 5)
@@ -40,9 +40,10 @@ def make_replacer[Value](kind: type[Value], *names: str) -> Callable[..., Value]
     fields = [field.name for field in dataclasses.fields(kind)]  # type: ignore[arg-type]
     if unknown := set(names).difference(fields):
         raise TypeError(f"{kind.__name__} has no field {min(unknown)!r}")
-    arguments = ", ".join(name if name in names else f"_old.{name}" for name in fields)
-    replacer: Callable[..., Value] = eval(f"lambda _old, {', '.join(names)}: _kind({arguments})", {"_kind": kind})
-    return replacer
+    read = attrgetter(*fields)
+    positions = {name: position for position, name in enumerate([*fields, *names])}  # The new values come last.
+    pick = itemgetter(*(positions[name] for name in fields))
+    return lambda old, *new_values: kind(*pick(read(old) + new_values))
 
 
 @cache

@@ -43,7 +43,8 @@ class MachineMemo[Question, Answer]:
                 entries.keys_read = []
                 if answer := self._ask(watched, questions[name]):
                     self._answers[name] = answer
-                for path in ("",) if entries.keys_read is None else entries.keys_read:
+                paths = ("",) if entries.keys_read is None else entries.keys_read
+                for path in paths:
                     self._readers.setdefault(path, set()).add(name)
         self._machine, self._questions = machine, questions
         return self._answers

@@ -123,7 +123,9 @@ def _is_steady(sim: Simulation) -> bool:
     state = _list_state(sim)
     with BudgetPause():
         for node, stack in list(sim.stacks.items()):
-            for monitor in stack.executor.recurring.values() if stack.executor else ():
+            if not stack.executor:
+                continue
+            for monitor in stack.executor.recurring.values():
                 if not repeats_result(sim, node, monitor):
                     return False
     if not all(map(is_, state, _list_state(sim), strict=False)) or sim.event_count != sim.world.number:

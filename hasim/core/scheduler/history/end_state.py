@@ -3,7 +3,7 @@
 Corresponds to `process_rsc_state` in Pacemaker.
 """
 
-from hasim.core.resource import Resource
+from hasim.core.resource import Primitive, Resource
 from hasim.core.roles import OnFail, Role
 from hasim.core.scheduler.ban_scores import ban
 from hasim.core.scheduler.history.evaluation import HistoryState
@@ -31,7 +31,7 @@ def finalize_state(state: HistoryState) -> None:
     failed = on_fail is not OnFail.IGNORE
     if failed:
         _apply_on_fail(state, on_fail)
-    if resource.failed and resource.is_remote_connection:
+    if resource.failed:
         _confirm_remote_fencing(state)
     if active:
         add_running(resource, node)
@@ -46,13 +46,20 @@ def finalize_state(state: HistoryState) -> None:
     elif resource.has_stop_request:
         cluster.requested_actions.append(RequestedAction(RequestedActionKind.STOPS_OPTIONAL, resource, node))
     # The resource has left the source of an unfinished migration, but is still active on the target.
-    if resource.partial_source is node and resource.partial_target is not None:
-        if resource.active_on and resource.role is Role.STOPPED:
-            resource.role = Role.STARTED
+    if resource.partial_source is node:
+        _keep_migration_target_active(resource)
+
+
+def _keep_migration_target_active(resource: Primitive) -> None:
+    """Count a resource as started if it is active on the target of its unfinished migration."""
+    if resource.partial_target is not None and resource.active_on and resource.role is Role.STOPPED:
+        resource.role = Role.STARTED
 
 
 def _confirm_remote_fencing(state: HistoryState) -> None:
     """Have the unclean node of a failed connection fenced, even if the connection can be reestablished."""
+    if not state.resource.is_remote_connection:
+        return
     remote = state.cluster.node(state.resource.id)
     if remote is not None and remote.unclean:
         remote.remote_state_unknown = False

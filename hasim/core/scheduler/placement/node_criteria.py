@@ -33,11 +33,12 @@ def check_thresholds(cluster: WorkingSet) -> None:
     for leaf in cluster.leaves():
         if leaf.launched or leaf in failure_nodes:
             failed.setdefault(leaf.bundle or leaf.top, []).append(leaf)
+    candidates = cluster.resources if any_exclusive else failed
     for node in cluster.nodes:
         has_failures = any(is_fail_count(name) for name in node.attributes)
         if not has_failures and not any_exclusive:
             continue
-        for resource in cluster.resources if any_exclusive else failed:
+        for resource in candidates:
             if has_failures:
                 for leaf in failed.get(resource, ()):
                     if leaf.launched or node in failure_nodes[leaf]:
