@@ -177,7 +177,7 @@ def test_chart_embeds_current_server_configuration() -> None:
 @pytest.mark.parametrize("name", ["values.yaml", "tljh.yaml"])
 def test_memory_limits_match_measurements(name: str) -> None:
     memory = read(name)["singleuser"]["memory"] if name == "values.yaml" else read(name)["limits"]
-    kernel, one = read_measurement("Memory for each additional lesson"), read_measurement("Peak memory")
+    kernel, one = read_measurement("Memory for each additional lesson"), read_measurement("Memory at the end")
     limit = parse_mib(memory.get("limit") or memory["memory"])
     assert one + 4 * kernel <= limit < one + 6 * kernel
     assert one <= parse_mib(memory.get("guarantee", "384M")) < 1.5 * one
