@@ -81,7 +81,7 @@
 .hasim-toolbar > .jupyter-button[aria-pressed="true"] { background: var(--hasim-accent-surface); box-shadow: inset 0 0 0 1px var(--hasim-accent); }
 .hasim-toolbar > .jupyter-button.hasim-action-move.mod-warning { color: var(--hasim-background); background: var(--hasim-warning); }
 .hasim-toolbar > .jupyter-button[data-hasim-held-label] {
-  display: flex; align-items: center; font-size: 0; pointer-events: none;
+  display: flex; align-items: center; justify-content: center; font-size: 0; pointer-events: none;
   &::after { content: attr(data-hasim-held-label); font-size: var(--jp-widgets-font-size); }
 }
 .hasim-toolbar > .hasim-action-what_if, .hasim-investigating .hasim-action-undo { margin-left: auto; }
