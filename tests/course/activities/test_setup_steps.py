@@ -62,7 +62,7 @@ def test_step_rejects_mistake(name: str, command: str, goal: str) -> None:
 
 
 PROJECT_MISTAKES = [
-    ("pcs resource ungroup web; pcs resource defaults update resource-stickiness=100", "follows"),
+    ("pcs resource ungroup web; pcs resource defaults update resource-stickiness=100", "Apache breaks"),
     ("pcs cluster disable", "reboot"),
     (
         "firewall-cmd --permanent --remove-service=http; ssh node1 firewall-cmd --permanent --remove-service=http",
