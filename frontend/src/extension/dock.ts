@@ -86,11 +86,15 @@ export class Dock {
     const viewport = notebook.outerNode.getBoundingClientRect();
     const cells = notebook.widgets.map((cell) => {
       const { top, bottom } = cell.node.getBoundingClientRect();
+      const board = this.state.cells[cell.model.id];
+      const isExercise = readProgress(cell).kind === "exercise";
+      // The card of an exercise that has just opened may have no height yet.
+      const isOpen = isExercise && board === this.state.front && top >= viewport.top;
+      const end = isOpen ? viewport.bottom : Math.min(bottom, viewport.bottom);
       return {
-        board: this.state.cells[cell.model.id],
-        visibleHeight:
-          Math.min(bottom, viewport.bottom) - Math.max(top, viewport.top + READ_FRACTION * viewport.height),
-        isExercise: readProgress(cell).kind === "exercise",
+        board,
+        visibleHeight: end - Math.max(top, viewport.top + READ_FRACTION * viewport.height),
+        isExercise,
         hasHeading: cell.model.type === "markdown" && /^#+ /m.test(cell.model.sharedModel.getSource()),
       };
     });

@@ -33,6 +33,13 @@ SCROLL_TO_TEXT = """async (text) => {
     await new Promise((resolve) => setTimeout(resolve, 300));
   }
 }"""
+EMPTY_CELL_AT_TOP = """(id) => {
+  const notebook = window.jupyterapp.shell.currentWidget.content;
+  const {node} = notebook.widgets.find(({model}) => model.id === id);
+  node.querySelector(".jp-OutputArea").style.display = "none";
+  const scroller = notebook.outerNode;
+  scroller.scrollTop += node.getBoundingClientRect().top - scroller.getBoundingClientRect().top - 10;
+}"""
 IS_LAST_CODE_CELL_IN_VIEW = """async () => {
   for (const _ of [1, 2]) await new Promise(requestAnimationFrame); // resize observers run after the first
   const { top, bottom } = [...document.querySelectorAll('.jp-CodeCell')].at(-1).getBoundingClientRect();
@@ -152,3 +159,19 @@ def test_skipped_question_can_be_tried(lab_page: LabPage, lang: str) -> None:
     explanation.wait_for()
     cell.locator(".hasim-run").wait_for(state="hidden")
     assert '"correct":' not in lab_page.save()
+
+
+@pytest.mark.exhaustive
+def test_exercise_keeps_its_board_while_its_card_is_slow_to_appear(lab_page: LabPage) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lesson("01-failover.ipynb", "en")
+    page.evaluate(RESTART)
+    browser.run_all(page)
+    page.mouse.move(300, 300)
+    page.mouse.wheel(0, -100)
+    page.evaluate(SCROLL_TO_TEXT, "bring-back")
+    lab_page.wait_for_text(".hasim-dock-bar [aria-pressed=true]", "Exercise 1")
+    page.evaluate(EMPTY_CELL_AT_TOP, "exercise-bring-back")
+    page.wait_for_timeout(2000)
+    assert "Exercise 1" in page.inner_text(".hasim-dock-bar [aria-pressed=true]")
