@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from copy import copy
 from dataclasses import replace
 from datetime import timedelta
+from functools import cached_property
 from os import PathLike
 from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, overload
 
@@ -1613,7 +1614,7 @@ class Session(Replay):
         choose_viewpoint(self.world, seen_from, self.lang)
         return flatten_attributes(build_transition_graph(self, number, seen_from))
 
-    @property
+    @cached_property  # Shift+Tab does not evaluate a plain property, and would show no signature.
     def plot(self) -> PlotAccessor:
         """The matplotlib plots of this session; see :class:`hasim.plotting.accessor.PlotAccessor`."""
         from hasim.plotting.accessor import PlotAccessor

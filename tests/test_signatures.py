@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import cached_property
 
 import pytest
+from IPython.core.interactiveshell import InteractiveShell
 from IPython.core.oinspect import Inspector
 
 import hasim
@@ -40,6 +41,16 @@ def test_every_signature_can_be_inspected() -> None:
                 except NameError, TypeError:
                     unresolved.append(f"{name}.{function.__qualname__}")
     assert unresolved == []
+
+
+def test_shift_tab_shows_the_parameters_of_plot() -> None:
+    shell = InteractiveShell(user_ns={"cluster": hasim.Cluster(2)})
+    assert "figsize" in shell.object_inspect("cluster.plot")["definition"]
+
+
+def test_copy_of_a_session_plots_itself() -> None:
+    session = hasim.Session("tutorial")
+    assert session.plot is not session.fork().plot
 
 
 @pytest.mark.slow
