@@ -315,9 +315,13 @@ class ExerciseController(ABC):
         return result
 
     @property
-    def was_helped(self) -> bool:
-        """Whether the solution has been shown."""
+    def _was_solution_shown(self) -> bool:
         return SOLUTION_KEY in self._help_used
+
+    @property
+    def was_helped(self) -> bool:
+        """Whether the learner has had help that makes the attempt a miss in the practice log."""
+        return self._was_solution_shown
 
     def _log_attempt(self, *, solved: bool) -> None:
         if folder := get_autosave_folder():

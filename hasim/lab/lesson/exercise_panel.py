@@ -129,7 +129,7 @@ class ExercisePanel(ExerciseController):
             keys.append("exercise.passed")
         elif kept_percentage and kept_percentage > self._compute_checked_percentage(task):
             keys.append("exercise.better_kept")
-        if self.is_graded and self.was_helped:
+        if self.is_graded and self._was_solution_shown:
             keys.append("exercise.assisted")
         if self.result and not task.has_solution:
             keys.append("exercise.student_copy")

@@ -97,6 +97,8 @@ def test_hints_come_in_stages(tools: str, folder: Path, monkeypatch: pytest.Monk
         panel.show_hint()
         assert text in panel.card.html
         assert panel.board.controller.investigating == (stage in ("look", "notice"))
+        # Only the last hint lists the commands of the sample solution.
+        assert ("viewed the sample solution" in panel.card.html) == (stage == "fix")
     assert f"# {tools} resource clear" in panel.card.html
     solve(panel)
     assert [attempt.status for attempt in read_attempts(folder)] == ["failed", "helped"]
