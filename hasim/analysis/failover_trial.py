@@ -1,7 +1,7 @@
 """Test whether a service survives given kinds of faults on each node in turn."""
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final, NamedTuple
 
 from hasim.analysis.diagnosis import TraceDiagnoser, diagnose_inactive
@@ -25,7 +25,6 @@ from hasim.simulator.stack.status.service_availability import (
     read_activity,
 )
 from hasim.simulator.stack.world import Simulation, World
-from hasim.util.fast_replace import replace
 
 NODE_FAULTS: Final = {"power-off": "power-off", "unplug": "unplug", "partition": "isolated"}
 """The faults that make the cluster lose a node, with the kinds of their disturbances."""

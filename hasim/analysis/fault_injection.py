@@ -1,7 +1,7 @@
 """Inject one disturbance into a world, measure its effect on each service, and detect endless recovery."""
 
 from collections.abc import Hashable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import partial
 from typing import Final
@@ -31,7 +31,6 @@ from hasim.simulator.stack.status.service_availability import (
     read_activity,
 )
 from hasim.simulator.stack.world import Simulation, World
-from hasim.util.fast_replace import replace
 
 WARMUP_TRANSITIONS: Final = 5
 """Number of initial transitions that count as normal recovery."""

@@ -5,14 +5,13 @@ Errors are built-in ``OSError`` subclasses with Linux's error numbers and messag
 
 import errno
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from itertools import chain
 
 from hasim.core.cib import Unsupported
 from hasim.core.cib.compression import compress as compress_data
 from hasim.simulator.linux.layered_mapping import LayeredMapping
-from hasim.util.fast_replace import replace
 from hasim.util.value_class import value_class
 
 _WORDS = {

@@ -1,10 +1,10 @@
 """Kernel modules and the watchdog device that some of them provide."""
 
+from dataclasses import replace
 from typing import Final
 
 from hasim.simulator.linux.filesystem import FileEntry, FileSystem, FileType
 from hasim.simulator.linux.machine import Machine
-from hasim.util.fast_replace import replace
 
 KNOWN: Final = frozenset(
     {"softdog", "iTCO_wdt", "i6300esb", "dlm", "gfs2", "drbd", "bonding", "8021q", "dummy", "loop", "nfs"}

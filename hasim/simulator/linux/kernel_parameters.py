@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.engine import on
 from hasim.simulator.linux.events import MachineBooted, MachineCrashed
 from hasim.simulator.linux.power import power_off, power_reset
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

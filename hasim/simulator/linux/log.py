@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.time_formats import format_journal_time, format_syslog_time
-from hasim.util.fast_replace import make_replacer
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld
-
-_replace_journal = make_replacer(Machine, "journal")
 
 
 def append_log(sim: MutableWorld, node: str, path: str, line: str) -> None:
@@ -30,7 +27,7 @@ def syslog(sim: MutableWorld, node: str, tag: str, text: str, pid: int = 0) -> N
     machine = sim.machines[node]
     sender = f"{tag}[{pid}]" if pid else tag
     line = f"{format_journal_time(sim.now, sim.timezone)} {node} {sender}: {text}\n"
-    sim.machines[node] = _replace_journal(machine, machine.journal.append(line))
+    sim.machines[node] = replace(machine, journal=machine.journal.append(line))
     if "rsyslog" in machine.packages:
         shown = tag if tag == "systemd" else sender
         time = format_syslog_time(sim.now, sim.timezone)

@@ -1,7 +1,7 @@
 """The immutable state of one server: power, files, processes, units, packages, addresses and login shell."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any
 
@@ -12,7 +12,6 @@ from hasim.simulator.linux.network.packet_filter import Chains, Packet, find_ver
 from hasim.simulator.linux.os_profile import DEFAULT_PROFILE, OsProfile
 from hasim.simulator.linux.process import Process, ProcessTable
 from hasim.simulator.linux.services.unitfile import UnitFile
-from hasim.util.fast_replace import make_replacer, replace
 from hasim.util.value_class import value_class
 
 COROSYNC_PORT = 5405
@@ -252,20 +251,20 @@ class Machine:
         """Return a copy with text written to a file, creating the directory if it is missing."""
         directory = path.rpartition("/")[0] or "/"
         files = self.files if self.files.is_dir(directory) else self.files.mkdir(directory, now=now, parents=True)
-        return _replace_files(self, files.write(path, text, now=now, mode=mode))
+        return replace(self, files=files.write(path, text, now=now, mode=mode))
 
     def append_to_file(self, path: str, text: str, *, now: float = 0.0) -> Machine:
         """Return a copy with text appended to a file, or the same machine if the directory is missing."""
         if path not in self.files.entries and not self.files.is_dir(path.rpartition("/")[0] or "/"):
             return self
-        return _replace_files(self, self.files.append(path, text, now=now))
+        return replace(self, files=self.files.append(path, text, now=now))
 
     def without_file(self, path: str) -> Machine:
         """Return a copy without a file, or the same machine if the file is missing or cannot be removed."""
         if self.files.find(path, follow=False) is None:
             return self
         try:
-            return _replace_files(self, self.files.remove(path))
+            return replace(self, files=self.files.remove(path))
         except OSError:
             return self
 
@@ -319,6 +318,3 @@ class Machine:
             for interface in self.interfaces
         )
         return replace(self, interfaces=kept)
-
-
-_replace_files = make_replacer(Machine, "files")

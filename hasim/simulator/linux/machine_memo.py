@@ -4,13 +4,12 @@ Starting one of a hundred resources often changes a single file. Only the answer
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import fields
+from dataclasses import fields, replace
 from operator import attrgetter, is_
 
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.layered_mapping import WatchedMapping
 from hasim.simulator.linux.machine import Machine
-from hasim.util.fast_replace import replace
 
 _read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
 

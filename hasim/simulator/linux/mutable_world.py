@@ -3,11 +3,11 @@
 The components of a world are immutable and shared between worlds, so a change is detected by comparing identity.
 """
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.simulator.engine import EventLoop
 from hasim.simulator.linux.world import World
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.machine import Machine

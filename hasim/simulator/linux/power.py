@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from hasim.simulator.engine import on
@@ -14,7 +15,6 @@ from hasim.simulator.linux.machine import Boot, LoginShell, Machine, PowerState,
 from hasim.simulator.linux.process import Process, ProcessTable
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.linux.services.unitfile import list_boot_units
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

@@ -7,12 +7,11 @@ filter by process name. Unhandled signals have their default Linux effect.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
 from hasim.simulator.linux.events import ProcessContinued, ProcessEnded, ProcessSignaled, ProcessStarted, ProcessStopped
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld

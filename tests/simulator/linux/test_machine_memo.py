@@ -1,10 +1,10 @@
 """Tests that a remembered answer about a machine is the one that asking again would give."""
 
 import random
+from dataclasses import replace
 
 from hasim.simulator.linux.machine import Machine, PowerState
 from hasim.simulator.linux.machine_memo import MachineMemo
-from hasim.util.fast_replace import replace
 
 PATHS = ("/a/x", "/a/y", "/b/x", "/link/x", "/a/link")
 

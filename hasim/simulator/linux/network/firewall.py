@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from html import escape, unescape
 from typing import TYPE_CHECKING
 
@@ -13,7 +14,6 @@ from hasim.simulator.engine import on
 from hasim.simulator.linux.events import MachineBooted, NetworkChanged, UnitChanged
 from hasim.simulator.linux.machine import COROSYNC_PORT
 from hasim.simulator.linux.network.packet_filter import SERVICES, FilterRule, parse_rule
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

@@ -7,6 +7,7 @@ reaches the first reachable owner.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from enum import StrEnum
 from ipaddress import ip_address, ip_network
 from typing import TYPE_CHECKING, NamedTuple
@@ -18,7 +19,6 @@ from hasim.simulator.linux.process import Process, find_pids
 from hasim.simulator.linux.services import httpd
 from hasim.simulator.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.simulator.linux.services.servers.config import Endpoint, Forward, ServerConfig
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld

@@ -5,10 +5,8 @@ provides a redundant link between the machines.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from ipaddress import ip_address, ip_network
-
-from hasim.util.fast_replace import replace
 
 GATEWAY = "192.168.0.1"
 POWER_SWITCH = "192.168.0.250"

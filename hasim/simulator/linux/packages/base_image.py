@@ -1,6 +1,7 @@
 """Prebuilt machines for the start of a scenario."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from functools import lru_cache
 
 from hasim.core.cib import Dialect
@@ -26,7 +27,6 @@ from hasim.simulator.linux.power import with_kernel
 from hasim.simulator.linux.process import Process
 from hasim.simulator.linux.services.unitfile import list_boot_units
 from hasim.simulator.linux.storage.disks import DISKS, PARTITIONS
-from hasim.util.fast_replace import replace
 
 SECOND_INTERFACE = "ens34"
 _BOOT_TIME_MS = -3_600_000

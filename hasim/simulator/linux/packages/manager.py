@@ -7,7 +7,7 @@ With an OS profile, every package of the catalog is available.
 import re
 from collections.abc import Mapping, Sequence
 from configparser import ConfigParser, Error
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from functools import lru_cache
 
@@ -16,7 +16,6 @@ from hasim.simulator.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import render_program
 from hasim.simulator.linux.services.unitfile import list_enablement_links, read_unit
-from hasim.util.fast_replace import replace
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"

@@ -1,5 +1,6 @@
 """Configuration files and drop-in directories of a fresh server that tutorials edit, but that hasim does not read."""
 
+from dataclasses import replace
 from hashlib import md5
 
 from hasim.simulator.linux.machine import InterfaceAddress, Machine
@@ -7,7 +8,6 @@ from hasim.simulator.linux.os_profile import OsProfile
 from hasim.simulator.linux.packages.agent_files import render_init_script
 from hasim.simulator.linux.packages.config_files import PLACEHOLDER
 from hasim.simulator.linux.packages.distributions import list_entries
-from hasim.util.fast_replace import replace
 
 _NETWORK_SCRIPTS = {"rhel": "network", "debian": "networking"}
 

@@ -7,7 +7,7 @@ Only the `FileAccess` and the `ClusterConnection` in its `ProgramContext` are di
 import ntpath
 import posixpath
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, tzinfo
 from typing import Protocol, Self
 
@@ -17,7 +17,6 @@ from hasim.i18n.notices import format_notice
 from hasim.simulator.linux.program_notes import ProgramNotes
 from hasim.simulator.linux.shell.tty import FollowRequest, TerminalWait, Tty
 from hasim.simulator.linux.time_formats import DAYS, MONTHS
-from hasim.util.fast_replace import replace
 
 
 class FileAccess(Protocol):

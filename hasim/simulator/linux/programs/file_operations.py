@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from dataclasses import replace
 from functools import reduce
 from operator import or_
 
@@ -15,7 +16,6 @@ from hasim.simulator.linux.programs.program_base import (
     getopt,
     resolve_operand,
 )
-from hasim.util.fast_replace import replace
 
 
 def _quote_name(name: str) -> str:

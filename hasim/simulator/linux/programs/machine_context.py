@@ -2,7 +2,7 @@
 
 import errno
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from hasim.simulator.linux.filesystem import FileSystem, make_file_error
 from hasim.simulator.linux.kernel_parameters import SYSRQ_TRIGGER, trigger_sysrq
@@ -13,7 +13,6 @@ from hasim.simulator.linux.services.systemd import finish_jobs
 from hasim.simulator.linux.shell.state import CommandStreams, ShellState
 from hasim.simulator.linux.storage.mounting import propagate_changes
 from hasim.util.execution_budget import get_cached, spend
-from hasim.util.fast_replace import replace
 
 _MAX_DISK_CHARACTERS = 50_000_000
 """The maximum total size of a machine's files, in characters."""

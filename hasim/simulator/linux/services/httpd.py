@@ -6,7 +6,7 @@ Workers inherit the listening sockets, so they keep serving and hold the port if
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.core.cib import is_number
@@ -20,7 +20,6 @@ from hasim.simulator.linux.process import HUP, INT, SIGNALS, TERM, WINCH, Proces
 from hasim.simulator.linux.services.apache_config import ApacheConfig, ApacheConfigError, find_denying_module, parse
 from hasim.simulator.linux.services.exec_lines import LaunchRequest, LaunchResult, daemon
 from hasim.simulator.linux.time_formats import DAYS, MONTHS, to_local_time
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

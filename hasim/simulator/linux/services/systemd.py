@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib import Unsupported
@@ -17,7 +18,6 @@ from hasim.simulator.linux.machine import Machine, SystemdJob, UnitState
 from hasim.simulator.linux.process import ExitStatus, Process
 from hasim.simulator.linux.services import unit_state_machine
 from hasim.simulator.linux.services.unitfile import UnitFile, list_boot_units, read_unit
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.simulator.linux.events import UnitChanged, UnitCommandDue, UnitEvent, UnitRestartDue, UnitTimeout
@@ -23,7 +24,6 @@ from hasim.simulator.linux.services.exec_lines import (
     run_resumable_command,
 )
 from hasim.simulator.linux.services.unitfile import UnitFile
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld

@@ -6,11 +6,10 @@ local (see :mod:`hasim.simulator.linux.storage.layout`). Volumes are identified 
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from types import MappingProxyType
 
 from hasim.simulator.linux.filesystem import FileEntry, FileType
-from hasim.util.fast_replace import replace
 
 EXTENT_MIB = 4
 """The size of a physical extent in MiB, LVM's default; all sizes here are in MiB."""

@@ -5,7 +5,7 @@ the other's, the older replica is resynchronized. Otherwise they are in split br
 one discards its data.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.events import DrbdGenerationChanged
@@ -15,7 +15,6 @@ from hasim.simulator.linux.mutable_world import MutableWorld
 from hasim.simulator.linux.network.reachability import passes_firewalls
 from hasim.simulator.linux.storage.drbd_config import DrbdConfigError, DrbdResource, DrbdVolume, read_resources
 from hasim.simulator.linux.storage.mount_table import with_device
-from hasim.util.fast_replace import replace
 
 FOLDER = "/var/lib/drbd"
 PRIMARY, SECONDARY, DOWN = "Primary", "Secondary", "Unconfigured"

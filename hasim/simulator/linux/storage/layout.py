@@ -7,6 +7,7 @@ therefore starts out shared, and becomes a separate disk on each machine once it
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from hasim.simulator.linux.machine import Machine
@@ -29,7 +30,6 @@ from hasim.simulator.linux.storage.disks import (
 from hasim.simulator.linux.storage.iscsi import SESSIONS
 from hasim.simulator.linux.storage.lvm import make_uuid, remove_device, with_volume_device
 from hasim.simulator.linux.storage.mount_table import with_device
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from hasim.simulator.engine import on
@@ -25,7 +26,6 @@ from hasim.simulator.linux.storage.device_paths import (
 from hasim.simulator.linux.storage.disks import VolumeGroup
 from hasim.simulator.linux.storage.iscsi import list_exported_devices
 from hasim.simulator.linux.storage.mounting import mount_fstab
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

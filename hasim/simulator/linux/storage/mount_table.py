@@ -1,10 +1,9 @@
 """A machine's mount table and block devices. The table is stored in /run, so a reboot clears it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from hasim.simulator.linux.filesystem import FileEntry, FileType
 from hasim.simulator.linux.machine import Machine
-from hasim.util.fast_replace import replace
 
 TABLE = "/run/mount/utab"
 WITHOUT_DEVICE = frozenset({"tmpfs", "nfs", "nfs4", "cifs", "smbfs", "none", "glusterfs", "ceph", "efs"})

@@ -10,6 +10,7 @@ from __future__ import annotations
 import errno
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import Unsupported
@@ -31,7 +32,6 @@ from hasim.simulator.linux.storage.device_paths import (
 from hasim.simulator.linux.storage.disks import EMPTY_FILE_SYSTEM, LVM_MEMBER, MountedVolume, Volume
 from hasim.simulator.linux.storage.drbd import open_device
 from hasim.simulator.linux.storage.nfs import find_export, find_server, is_serving, list_exports
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

@@ -1,6 +1,7 @@
 """The DRBD agent: a replicated block device whose promotion scores reflect which replicas are up to date."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import ClassVar
 
 from hasim.simulator.linux.machine import Machine
@@ -10,7 +11,6 @@ from hasim.simulator.linux.storage.drbd import DOWN, PRIMARY, SECONDARY
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK, PROMOTED
 from hasim.simulator.stack.daemons import attributes
-from hasim.util.fast_replace import replace
 
 CHECK_MS, START_MS, PROMOTE_MS = 60, 1100, 120
 SCORES = "5 10 1000 10000"

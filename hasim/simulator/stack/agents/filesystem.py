@@ -1,6 +1,7 @@
 """The Filesystem agent, which mounts a device and detects concurrent mounts of a non-cluster file system."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from hasim.core.cib import is_number
 from hasim.core.cib.value_parsing import is_true
@@ -28,7 +29,6 @@ from hasim.simulator.stack.agents import (
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_INSTALLED, NOT_RUNNING, OK
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.status.records import DoubleMountRecord
-from hasim.util.fast_replace import replace
 
 START_MS, MONITOR_MS, STOP_MS = 180, 60, 120
 UNMOUNT_TIMEOUT_MS = 6000

@@ -1,6 +1,7 @@
 """The pgsqlms agent (PAF). PostgreSQL servers start as standbys, and the primary sets their promotion scores."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import ClassVar
 
 from hasim.core.cib import Element
@@ -29,7 +30,6 @@ from hasim.simulator.stack.agents.ocf import (
     PROMOTED,
 )
 from hasim.simulator.stack.daemons.cibstore import update_configuration
-from hasim.util.fast_replace import replace
 
 RECOVERIES = {FAILED_PROMOTED: ("demote", "promote"), ERROR: ("stop", "start")}
 """The first and last action of a recovery in place, by the monitor result of the crashed server."""

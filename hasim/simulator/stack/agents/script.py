@@ -5,7 +5,7 @@ The shell belongs to a higher layer, so scripts are passed to it as a `ScriptReq
 
 from collections import deque
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from hasim.core.cib import Element
@@ -38,7 +38,6 @@ from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates, Operati
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.world import Simulation, World
 from hasim.util.execution_budget import charge, charge_work
-from hasim.util.fast_replace import replace
 
 _RUNNING, _ENDLESS = "script running", "script endless"
 _STARTUP_MS = 20

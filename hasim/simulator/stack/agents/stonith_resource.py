@@ -4,6 +4,7 @@ The devices themselves, and what they do to machines, are in :mod:`hasim.simulat
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import ClassVar
 
 from hasim.core.cib import is_number
@@ -28,7 +29,6 @@ from hasim.simulator.stack.fencing.operation import log
 from hasim.simulator.stack.fencing.stubs import find_fence_agent
 from hasim.simulator.stack.fencing.validation import format_errors
 from hasim.simulator.stack.observation import Observation
-from hasim.util.fast_replace import replace
 
 NO_OP_MS = 1
 """Duration in ms of operations that do not run the fence agent."""

@@ -8,6 +8,7 @@ a monitoring agent publishes its node attribute (see :mod:`~hasim.simulator.stac
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import lru_cache
 
 from hasim.core.cib import Element
@@ -37,7 +38,6 @@ from hasim.simulator.stack.agents.validation import iter_failed_rules, merge_val
 from hasim.simulator.stack.daemons import attributes
 from hasim.simulator.stack.remote.guest import GUEST_SPEC_KEY, read_container_spec, read_guest_spec
 from hasim.simulator.stack.remote.router_node import find_router_node
-from hasim.util.fast_replace import replace
 
 CHECK_MS, START_MS, STOP_MS, ROLE_CHANGE_MS = 50, 500, 300, 200
 RETRY_INTERVAL_MS = 1000

@@ -1,5 +1,7 @@
 """The life cycle of the Corosync daemon."""
 
+from dataclasses import replace
+
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import (
     MachineOff,
@@ -28,7 +30,6 @@ from hasim.simulator.stack.daemons.daemon_log import log_corosync
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState, NodeDaemonStates, update_stack
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 STARTUP_MS = 400
 """Time in ms from the start of the process until it forms a single-node ring."""

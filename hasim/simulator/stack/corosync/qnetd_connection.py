@@ -1,5 +1,6 @@
 """The corosync-qdevice and corosync-qnetd daemons and the connection between them."""
 
+from dataclasses import replace
 from typing import Any
 
 from hasim.simulator.engine import ScheduledEvent, on
@@ -27,7 +28,6 @@ from hasim.simulator.stack.corosync.votequorum import recalculate_quorum
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState, update_stack
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 STARTUP_MS = 100
 """Time in ms from the start of either daemon until it is ready."""

@@ -1,6 +1,6 @@
 """Reloading of corosync.conf by running Corosync daemons, as requested by ``corosync-cfgtool -R``."""
 
-from dataclasses import fields
+from dataclasses import fields, replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.stack.corosync.conf import CorosyncConf
@@ -12,7 +12,6 @@ from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_log import log_corosync
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState, get_corosync, update_stack
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 _RELOADABLE = frozenset({"nodes", "token", "consensus", "warning", "expected", "two_node", "device", "logfile", "tree"})
 """The fields of `CorosyncConf` that a reload can change."""

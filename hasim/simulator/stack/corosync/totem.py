@@ -7,6 +7,7 @@ old membership and quorum stay in effect, and no messages are delivered.
 """
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.machine import COROSYNC_PORT
@@ -21,7 +22,6 @@ from hasim.simulator.stack.daemons.daemon_state import CorosyncState, KnownPeer,
 from hasim.simulator.stack.status.records import MembershipRecord
 from hasim.simulator.stack.world import Simulation
 from hasim.util.execution_budget import charge_work
-from hasim.util.fast_replace import replace
 
 LEAVE_DELAY_MS = 60
 """Time in ms from an announced leave to the new ring."""

@@ -1,11 +1,11 @@
 """Corosync's quorum service, which applies the rules of `hasim.core.quorum` to the state of a daemon."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from hasim.core.quorum import calculate_quorum, has_tie_breaker_node
 from hasim.simulator.stack.corosync.conf import CorosyncConf
 from hasim.simulator.stack.daemons.daemon_state import CorosyncState
-from hasim.util.fast_replace import replace
 
 
 def count_votes(corosync: CorosyncState, members: Sequence[str], ids: Sequence[int]) -> int:

@@ -1,5 +1,7 @@
 """Dispatch of transition graph actions to the executors and controllers."""
 
+from dataclasses import replace
+
 from hasim.core.failcount import parse_name
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.core.scheduler.reason import ActionReason, ReasonKind
@@ -26,7 +28,6 @@ from hasim.simulator.stack.remote.router_node import find_router_node, is_linked
 from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord, OperationRecord, OperationStartRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 MONITOR_CANCELING_OPERATIONS = frozenset({"stop", "demote", "promote", "migrate_to", "reload", "reload-agent"})
 """Operations before which a resource's recurring operations are canceled."""

@@ -6,7 +6,7 @@ events. See "Alerts" in Pacemaker Explained, and lib/lrmd/lrmd_alerts.c.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from hasim.core.cib import Element
@@ -24,7 +24,6 @@ from hasim.simulator.stack.daemons.operation_history import describe_rc
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 ALERT_DELAY_MS = 10
 """Time in ms from an event until its alert agent runs."""

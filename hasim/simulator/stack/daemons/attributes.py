@@ -8,6 +8,7 @@ restores values that had been removed from the CIB, such as those of a node whos
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from hasim.core.cib import INFINITY, Cib, Element, is_number
 from hasim.core.failcount import parse_name, read_node_fail_counts, sum_fail_counts
@@ -22,7 +23,6 @@ from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.remote.router_node import find_router_node, is_remote
 from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 
 def list_attrd_nodes(sim: Simulation, node: str) -> list[str]:

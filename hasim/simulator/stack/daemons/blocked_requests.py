@@ -6,6 +6,8 @@ The controller handles nothing else until the daemon continues or the request ti
 * For the attribute daemon, the DC exits with a fatal error, and pacemakerd shuts the node's cluster software down.
 """
 
+from dataclasses import replace
+
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import finish
@@ -18,7 +20,6 @@ from hasim.simulator.stack.daemons.executor import OperationResult
 from hasim.simulator.stack.daemons.exit_log import format_recovery_exit
 from hasim.simulator.stack.daemons.pacemakerd import EXIT_ERROR, FATAL, log_child
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 IPC_TIMEOUT_MS = 5000
 """The default request timeout in ms."""

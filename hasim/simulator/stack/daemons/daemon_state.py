@@ -6,13 +6,12 @@ A daemon's state exists only while its process is alive. Use :func:`update_stack
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.cib import Cib, Element
 from hasim.core.scheduler.transition import GraphAction, Transition
 from hasim.simulator.stack.observation import Observation
-from hasim.util.fast_replace import make_replacer, replace
 from hasim.util.value_class import value_class
 
 if TYPE_CHECKING:
@@ -370,21 +369,15 @@ def update_stack(sim: Simulation, node: str, **changes: Any) -> None:
     sim.stacks[node] = replace(sim.stacks[node], **changes)
 
 
-# These fields change several times for each operation.
-_replace_cib = make_replacer(NodeDaemonStates, "cib")
-_replace_executor = make_replacer(NodeDaemonStates, "executor")
-_replace_controller = make_replacer(NodeDaemonStates, "controller")
-
-
 def set_cib(sim: Simulation, nodes: Iterable[str], cib: Cib) -> None:
     """Replace the copies of the CIB on some nodes."""
     for node in nodes:
-        sim.stacks[node] = _replace_cib(sim.stacks[node], cib)
+        sim.stacks[node] = replace(sim.stacks[node], cib=cib)
 
 
 def set_executor(sim: Simulation, node: str, executor: ExecutorState) -> None:
     """Replace the state of a node's executor."""
-    sim.stacks[node] = _replace_executor(sim.stacks[node], executor)
+    sim.stacks[node] = replace(sim.stacks[node], executor=executor)
 
 
 def get_corosync(sim: Simulation, node: str) -> CorosyncState:
@@ -405,7 +398,7 @@ def set_controller(sim: Simulation, node: str, **changes: Any) -> None:
     """Replace fields of a node's controller, if it has one."""
     stack = sim.stacks[node]
     if stack.controller is not None:
-        sim.stacks[node] = _replace_controller(stack, replace(stack.controller, **changes))
+        sim.stacks[node] = replace(stack, controller=replace(stack.controller, **changes))
 
 
 def set_corosync(sim: Simulation, node: str, **changes: Any) -> None:

@@ -6,6 +6,8 @@ recurring operation with an unchanged result runs again only after its machine h
 simulate.
 """
 
+from dataclasses import replace
+
 from hasim.core.cib import Unsupported
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
@@ -35,7 +37,6 @@ from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.support.unsupported import get_agent_path
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import make_replacer, replace
 from hasim.util.value_class import value_class
 
 CANCELED = 1
@@ -50,8 +51,6 @@ LONG_START_DELAY_MS = 300_000
 """The longest start delay in ms that a transition waits for (`START_DELAY_THRESHOLD` in the controller)."""
 REGISTRATION_CALL_IDS = 3
 """The number of call IDs consumed before a resource's first operation."""
-_replace_operations = make_replacer(ExecutorState, "in_flight", "recurring")
-_replace_ending = make_replacer(InFlightOperation, "event", "inspected", "is_volatile")
 
 
 @value_class
@@ -214,7 +213,7 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     else:
         exited = events.AgentExited(request.resource, outcome.rc, outcome.reason, outcome.status)
         timer = sim.schedule(outcome.after, exited, node)
-        flight = _replace_ending(flight, timer, inspected, outcome.is_volatile)
+        flight = replace(flight, event=timer, inspected=inspected, is_volatile=outcome.is_volatile)
     _set_in_flight(sim, node, flight)
 
 
@@ -293,7 +292,7 @@ def _set_in_flight(sim: Simulation, node: str, flight: InFlightOperation) -> Non
     executor = get_executor(sim, node)
     if executor:
         in_flight = {**executor.in_flight, flight.request.resource: flight}
-        set_executor(sim, node, _replace_operations(executor, in_flight, executor.recurring))
+        set_executor(sim, node, replace(executor, in_flight=in_flight))
 
 
 def _get_in_flight(
@@ -355,7 +354,7 @@ def _complete_operation(
             recurring = {**recurring, name: RecurringMonitor(request, timer, rc, status, reason, flight.started_at)}
         if old is not None and (old.rc, old.status) != (rc, status):
             should_report = True
-    set_executor(sim, node, _replace_operations(executor, rest, recurring))
+    set_executor(sim, node, replace(executor, in_flight=rest, recurring=recurring))
     if should_report:
         result = OperationResult(
             request, rc, status, reason, flight.started_at, duration, flight.repeat, flight.observation

@@ -5,13 +5,14 @@ pacemakerd checks one daemon per second, in turn, and kills one that has failed 
 `check_next_subdaemon` in daemons/pacemakerd/pcmkd_subdaemons.c.
 """
 
+from dataclasses import replace
+
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.process import KILL, kill
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.daemon_state import update_stack
 from hasim.simulator.stack.daemons.pacemakerd import ROLES, daemon_name, get_child_pid, log
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 CHECK_INTERVAL_MS, CHECK_TIMEOUT_MS = 1000, 2000
 """The interval between checks and the timeout of a check, in ms."""

@@ -1,6 +1,7 @@
 """The operation histories that a controller maintains for its node and writes to the CIB."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import lru_cache
 from sys import intern
 from types import MappingProxyType
@@ -18,7 +19,6 @@ from hasim.simulator.stack.daemons.daemon_state import OperationRequest, set_con
 from hasim.simulator.stack.daemons.executor import CANCELED, OperationResult
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 PENDING_RC = 193
 """The exit status that is recorded for an operation that has not ended."""

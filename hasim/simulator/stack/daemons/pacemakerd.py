@@ -1,6 +1,7 @@
 """Start, monitor, respawn and stop pacemakerd and its six child daemons."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from types import MappingProxyType
 
 from hasim.core.cib import Dialect
@@ -17,7 +18,6 @@ from hasim.simulator.stack.daemons.daemon_state import AttrdState, ExecutorState
 from hasim.simulator.stack.daemons.exit_log import format_lost_connection, format_recovery_exit
 from hasim.simulator.stack.status.records import KillRecord, PanicRecord, WatchdogRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 ROLES = ("based", "fenced", "execd", "attrd", "schedulerd", "controld")
 """The roles of the child daemons in the order in which they are started; they are stopped in reverse order."""

@@ -1,6 +1,7 @@
 """The files in which the DC saves the input of each transition."""
 
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -9,7 +10,6 @@ from hasim.core.cib.value_parsing import parse_integer
 from hasim.simulator.linux.filesystem import CompressedContent, FileContent, FileEntry
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 DIRECTORY: Final = "/var/lib/pacemaker/pengine"
 

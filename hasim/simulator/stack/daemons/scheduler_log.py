@@ -1,6 +1,7 @@
 """Scheduler log messages about problems, actions, input files, and deadlocked transitions."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from hasim.core.cib.duration import parse_duration
@@ -27,7 +28,6 @@ from hasim.simulator.stack.daemons.operation_history import describe_rc
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name, get_child_pid
 from hasim.simulator.stack.daemons.unclean_log import format_fencing_reason, format_unclean_nodes
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 
 def choose_input_series(decision: Decision) -> str:

@@ -1,10 +1,10 @@
 """Pure functions that edit the status section: node states, operation histories, transient attributes."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from types import MappingProxyType
 
 from hasim.core.cib import Element
-from hasim.util.fast_replace import replace
 
 LOCK = "shutdown-lock"
 """The lrm_resource attribute that holds the start of a shutdown lock in epoch seconds, or 0 once it has ended."""

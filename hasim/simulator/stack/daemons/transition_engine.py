@@ -4,7 +4,7 @@ A run is also scheduled if time alone changes the result (expiring failures, rul
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from hasim.core.cib import Cib
 from hasim.core.cib.duration import parse_duration
@@ -36,7 +36,6 @@ from hasim.simulator.stack.daemons.scheduler_inputs import save_input, skip_inpu
 from hasim.simulator.stack.daemons.scheduler_log import log_decision, log_terminated
 from hasim.simulator.stack.status.records import BanRecord, TransitionEndRecord, TransitionRecord, format_actions
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 DEFAULT_RECHECK_INTERVAL_MS = parse_duration(DEFAULTS["cluster-recheck-interval"])
 """The default of cluster-recheck-interval in ms."""

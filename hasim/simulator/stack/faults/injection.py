@@ -1,6 +1,7 @@
 """External faults that a learner can inject into power, cables, connections, hosts, shared disks, and resources."""
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from hasim.i18n import translate
@@ -14,7 +15,6 @@ from hasim.simulator.stack.faults.crash_loops import CrashDue
 from hasim.simulator.stack.sbd.disk import ALL_SHARED_DISKS
 from hasim.simulator.stack.status.records import FaultRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 
 def _read_node(sim: Simulation, where: Mapping[str, Any]) -> str:

@@ -6,7 +6,7 @@ that the resource is no longer running.
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import chain
 
 from hasim.core.cib import Element
@@ -20,7 +20,6 @@ from hasim.simulator.stack.agents.systemd import resolve_unit
 from hasim.simulator.stack.primitive_lookup import list_instance_parameters, read_agent_names
 from hasim.simulator.stack.status.cluster_status import get_current_cib, read_node_parameters, read_unique_instances
 from hasim.simulator.stack.world import World
-from hasim.util.fast_replace import replace
 
 _VOLATILE = ("/run/", "/tmp/", "/var/lib/")
 _PACEMAKER_DIRECTORY = "/var/lib/pacemaker/"

@@ -1,5 +1,7 @@
 """The life cycle of the fencer, which obtains its state from its peers at startup and loses it on exit."""
 
+from dataclasses import replace
+
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessStarted
 from hasim.simulator.stack.daemons import events
@@ -8,7 +10,6 @@ from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.fencing.operation import GAVE_UP, finish
 from hasim.simulator.stack.fencing.state import FencerState, sync_history
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 LOST_STATUS = 1
 

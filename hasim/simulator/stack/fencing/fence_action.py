@@ -4,6 +4,8 @@ After successful fencing, the node's state is set to down and its history is del
 its resources elsewhere. The DC does this regardless of who requested the fencing.
 """
 
+from dataclasses import replace
+
 from hasim.core.cib import Element, is_number
 from hasim.core.cib.duration import parse_duration
 from hasim.core.properties import DEFAULTS
@@ -23,7 +25,6 @@ from hasim.simulator.stack.fencing.state import FenceOperation, FencePhase
 from hasim.simulator.stack.remote.connection import record_fencing
 from hasim.simulator.stack.status.records import FencedAliveRecord, PanicRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 EXTERNAL_FENCING_DELAY_MS = 1000
 """Time in ms until the scheduler runs after fencing that the DC did not request."""

@@ -8,6 +8,8 @@ With ``stonith-watchdog-timeout`` and no working device, the fencer waits until 
 it (`check_watchdog_fencing_and_wait` in `daemons/fenced/fenced_remote.c`).
 """
 
+from dataclasses import replace
+
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.daemons.backlog import requires
@@ -38,7 +40,6 @@ from hasim.simulator.stack.status.records import (
 )
 from hasim.simulator.stack.uuids import derive_uuid
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 WATCHDOG_AGENT = "fence_watchdog"
 SELF_RESET_MS = 1000

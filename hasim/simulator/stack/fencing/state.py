@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
 from hasim.simulator.stack.daemons.daemon_state import list_peers
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import Simulation

@@ -6,6 +6,7 @@ assumes that addresses and credentials are correct.
 
 import re
 from collections.abc import Collection, Mapping
+from dataclasses import replace
 from typing import Final
 
 from hasim.core.cib import is_number
@@ -20,7 +21,6 @@ from hasim.simulator.stack.fencing.agents import (
     FenceResult,
 )
 from hasim.simulator.stack.fencing.catalog import AGENT_CLASSES, FenceDependency, FenceEffect, classify_agent
-from hasim.util.fast_replace import replace
 
 KDUMP_TIMEOUT_SECONDS: Final = 60
 """The default time in seconds for which fence_kdump listens."""

@@ -4,6 +4,7 @@ The controller executes the operations itself, so the resource has no process on
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import ClassVar
 
 from hasim.core.cib import is_number
@@ -23,7 +24,6 @@ from hasim.simulator.stack.daemons.daemon_state import get_controller, set_contr
 from hasim.simulator.stack.remote import connection
 from hasim.simulator.stack.remote.daemon import PORT, read_authkey
 from hasim.simulator.stack.remote.router_node import get_remoted, is_linked
-from hasim.util.fast_replace import replace
 
 HANDSHAKE_MS = 550
 """The measured duration of the connection handshake, in milliseconds."""

@@ -4,6 +4,7 @@ Corresponds to `remote_node_up` and `remote_node_down` in Pacemaker's controller
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from hasim.core.cib import Element
 from hasim.core.scheduler.history.result_codes import ExecutionStatus
@@ -26,7 +27,6 @@ from hasim.simulator.stack.remote import daemon
 from hasim.simulator.stack.remote.router_node import is_linked, is_remote
 from hasim.simulator.stack.status.records import JoinRecord, NodeLossRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 DROPPED = "Action was pending when executor connection was dropped"
 

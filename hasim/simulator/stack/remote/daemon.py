@@ -1,5 +1,7 @@
 """The pacemaker-remoted daemon, which executes operations for the cluster node that connects to it."""
 
+from dataclasses import replace
+
 from hasim.core.cib import is_number
 from hasim.simulator.engine import ScheduledEvent, on
 from hasim.simulator.linux.events import ProcessEnded, ProcessSignaled, ProcessStarted
@@ -10,7 +12,6 @@ from hasim.simulator.stack.daemons.daemon_state import ExecutorState, RemotedSta
 from hasim.simulator.stack.remote.router_node import find_router_node, is_linked
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 PROCESS_NAMES = ("pacemaker-remoted", "pacemaker_remoted")
 """The current program name and the name in Pacemaker 1.1."""

@@ -6,7 +6,7 @@ process starts, and powers off when the process exits for any reason.
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Address, IPv4Network
 
 from hasim.simulator.engine import ScheduledEvent, on
@@ -21,7 +21,6 @@ from hasim.simulator.linux.process import Process, finish
 from hasim.simulator.linux.services.libvirt import MOVED
 from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 GUEST_SPEC_KEY = "inside"
 """The process data key for the :class:`GuestMachineSpec`."""

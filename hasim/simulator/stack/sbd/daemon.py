@@ -1,6 +1,7 @@
 """The life cycle of the sbd daemon, and the effect of its exit on the machine."""
 
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 from hasim.simulator.engine import ScheduledEvent, on
@@ -16,7 +17,6 @@ from hasim.simulator.stack.sbd.disk import CLEAR, EXIT, MessageSlot, SbdDisk, Sb
 from hasim.simulator.stack.sbd.state import NO_WATCHDOG, SbdDaemon, SbdSettings, read_settings
 from hasim.simulator.stack.status.records import KillRecord
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 STARTUP_MS = 50
 DISK_RETRY_MS, DISK_WAIT_TIMEOUT_MS = 1000, 120_000

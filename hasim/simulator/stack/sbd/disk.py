@@ -8,7 +8,7 @@ groups are in :mod:`hasim.simulator.linux.storage`.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
@@ -16,7 +16,6 @@ from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.linux.storage.mount_table import is_block_device
 from hasim.simulator.stack.daemons import events
 from hasim.simulator.stack.uuids import derive_uuid
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import Simulation

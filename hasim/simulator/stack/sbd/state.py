@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from hasim.core.cib.duration import parse_duration
@@ -13,7 +13,6 @@ from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.kernel_modules import WATCHDOG
 from hasim.simulator.linux.storage.device_paths import resolve_device
 from hasim.simulator.stack.sbd.disk import SbdTimeouts
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import World

@@ -9,7 +9,7 @@ because the records are accurate only to a second.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from hasim.simulator.engine import ScheduledEvent, on
@@ -22,7 +22,6 @@ from hasim.simulator.stack.status.cluster_status import get_current_cib, read_no
 from hasim.simulator.stack.status.records import ClientRecord
 from hasim.simulator.stack.status.service_availability import CLIENT_ADDRESS, Website, find_website
 from hasim.simulator.stack.world import Simulation
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.stack.world import World

@@ -1,5 +1,7 @@
 """``crm cluster crash_test``: injects a fault and reports how the cluster reacts."""
 
+from dataclasses import replace
+
 from hasim.core.cib.cluster_connection import NotConnectedError
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
@@ -11,7 +13,6 @@ from hasim.simulator.tools.crm.bootstrap.dialog import Dialog, parse_options
 from hasim.simulator.tools.crm.command_tree import CommandError
 from hasim.simulator.tools.crm.shell import CrmShell
 from hasim.simulator.tools.runtime.live_access import LiveClusterConnection
-from hasim.util.fast_replace import replace
 
 _OPTIONS = load_options("crm cluster crash_test")
 _TESTS = [option for option in _OPTIONS if option.simulated and option.name not in ("force", "help")]

@@ -5,7 +5,7 @@ Whatever changes between two events was done by the running program. What an eve
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -34,7 +34,6 @@ from hasim.simulator.stack.status.service_availability import has_same_resources
 from hasim.simulator.stack.world import Simulation
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 from hasim.util.execution_budget import BudgetExceeded, BudgetPause
-from hasim.util.fast_replace import replace
 
 REFUSED: Final = 3
 """The exit status of a command that uses a feature that is not simulated."""

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
 from hasim.core.cib import Unsupported
@@ -18,7 +18,6 @@ from hasim.simulator.linux.programs.real_names import is_within_one_edit
 from hasim.simulator.linux.services import systemd
 from hasim.simulator.linux.services.servers.lifecycle import STUB_DIRECTORY, describe_placeholder
 from hasim.simulator.linux.services.unitfile import LOCAL, VENDOR
-from hasim.util.fast_replace import replace
 
 _SECONDS_PER_PACKAGE = 0.5
 _REPOSITORY_PACKAGE = re.compile(r".*-(release|repo|keyring)(-.*)?")

@@ -4,6 +4,7 @@ Resynchronization is instantaneous. The messages follow drbd-utils 9.
 """
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
@@ -21,7 +22,6 @@ from hasim.simulator.linux.storage.drbd import DOWN, PRIMARY, SECONDARY, DrbdRep
 from hasim.simulator.linux.storage.drbd_config import DrbdConfigError, DrbdResource, read_resources
 from hasim.simulator.linux.storage.layout import list_shared_disks, make_local
 from hasim.simulator.linux.storage.mount_table import is_block_device, list_mounts
-from hasim.util.fast_replace import replace
 
 _FAILED = 17
 """The exit status for a state change that the device rejects."""

@@ -5,6 +5,7 @@ The messages follow LVM 2.03.16.
 
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
@@ -37,7 +38,6 @@ from hasim.simulator.linux.storage.lvm import (
     start_locks,
 )
 from hasim.simulator.linux.storage.mount_table import is_block_device
-from hasim.util.fast_replace import replace
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
 UNITS = {"": 1, "m": 1, "g": 1024, "t": 1024 * 1024, "k": 1 / 1024, "e": EXTENT_MIB}

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
@@ -10,7 +11,6 @@ from hasim.simulator.linux.storage.device_paths import explain_missing_disk, is_
 from hasim.simulator.linux.storage.disks import DISKS, Partition, PartitionTable, get_parent_disk
 from hasim.simulator.linux.storage.layout import claim_disk, read_used_table, write_table
 from hasim.simulator.linux.storage.mount_table import is_block_device
-from hasim.util.fast_replace import replace
 
 _MIB = 1024 * 1024
 _SECTORS_PER_MIB = 2048

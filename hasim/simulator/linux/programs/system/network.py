@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from dataclasses import replace
 from ipaddress import ip_network
 
 from hasim.core.cib import Unsupported, is_number
@@ -21,7 +22,6 @@ from hasim.simulator.linux.network.reachability import (
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, ParsedOptions, command, getopt, parse_integer
 from hasim.util.execution_budget import spend
-from hasim.util.fast_replace import replace
 
 BRIEF = {"br", "brief"}
 _UNSUPPORTED_OBJECTS = """

@@ -4,6 +4,7 @@ Deactivating a connection removes all addresses from its interface, including th
 Activating it restores only the interface's permanent addresses.
 """
 
+from dataclasses import replace
 from hashlib import md5
 
 from hasim.core.cib import Unsupported
@@ -12,7 +13,6 @@ from hasim.simulator.linux.network.interface_limits import reject_changed_settin
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command
 from hasim.simulator.linux.programs.system.network import set_interface
-from hasim.util.fast_replace import replace
 
 _PATH = "/org/freedesktop/NetworkManager"
 NOT_RUNNING, NOT_FOUND, NOT_ACTIVATED, NOT_DISCONNECTED = 8, 10, 4, 6

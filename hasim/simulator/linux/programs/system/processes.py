@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported, is_number
 from hasim.simulator.linux.events import FreezeRequested
@@ -17,7 +18,6 @@ from hasim.simulator.linux.programs.program_base import (
     resolve_operand,
 )
 from hasim.simulator.linux.time_formats import to_local_time
-from hasim.util.fast_replace import replace
 
 _NAMES = {number: name for name, number in SIGNALS.items()}
 

@@ -1,9 +1,10 @@
 """SELinux mode commands: getenforce, setenforce and sestatus."""
 
+from dataclasses import replace
+
 from hasim.simulator.linux.machine import SELinuxMode
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command
-from hasim.util.fast_replace import replace
 
 
 @command("getenforce")

@@ -2,6 +2,7 @@
 
 import errno
 import re
+from dataclasses import replace
 
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.filesystem import FileSystem, FileType, normalize_path
@@ -11,7 +12,6 @@ from hasim.simulator.linux.programs.program_base import CommandUsageError, comma
 from hasim.simulator.linux.shell.globbing import is_match
 from hasim.simulator.linux.shell.state import CommandStreams, InputStream
 from hasim.simulator.linux.shell.tty import TERMINAL_HINT, LoginRequest, TerminalWait
-from hasim.util.fast_replace import replace
 
 KEY_DIRECTORY = "/root/.ssh"
 _SSH_IGNORED_OPTIONS = "4 6 A a C K k n q T t v X x Y y B= E= F= I= S= c= e= i= l= m= o= p="

@@ -1,6 +1,7 @@
 """SSH key commands: ssh-keygen, ssh-copy-id and sshpass. Keys are placeholders that only a hypervisor checks."""
 
 from base64 import b64encode
+from dataclasses import replace
 from hashlib import sha256
 
 from hasim.simulator.linux.network.reachability import resolve
@@ -8,7 +9,6 @@ from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import CommandUsageError, command, getopt, read
 from hasim.simulator.linux.programs.system.ssh import KEY_DIRECTORY, FenceDeviceLoginError, connect_to_host
-from hasim.util.fast_replace import replace
 
 _TYPES = ("rsa", "ed25519", "ecdsa", "dsa")
 

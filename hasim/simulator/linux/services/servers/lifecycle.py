@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.i18n.notices import format_notice
@@ -19,7 +19,6 @@ from hasim.simulator.linux.services.httpd import find_listeners
 from hasim.simulator.linux.services.servers import haproxy, mysql, nginx
 from hasim.simulator.linux.services.servers.config import ServerConfig, ServerError
 from hasim.simulator.linux.services.unitfile import read_unit
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.engine import ScheduledEvent

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
@@ -18,7 +18,6 @@ from hasim.simulator.linux.services.servers.config import (
     list_included_files,
 )
 from hasim.simulator.linux.storage.mounting import propagate_changes
-from hasim.util.fast_replace import replace
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.mutable_world import MutableWorld

@@ -1,6 +1,7 @@
 """The LVM-activate agent, which activates a volume group exclusively or, with lvmlockd, on several nodes."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import find_pids
@@ -9,7 +10,6 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_mapper_pat
 from hasim.simulator.linux.storage.disks import VolumeGroup
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_RUNNING, OK
-from hasim.util.fast_replace import replace
 
 CHECK_MS, START_MS, STOP_MS = 120, 450, 300
 ACCESS_MODES = ("lvmlockd", "clvmd", "system_id", "tagging")

@@ -1,6 +1,7 @@
 """The LVM and clvm agents, which preceded LVM-activate and lvmlockd."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from hasim.core.cib.value_parsing import is_true
 from hasim.simulator.linux.machine import Machine
@@ -11,7 +12,6 @@ from hasim.simulator.linux.storage.disks import VolumeGroup
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.simulator.stack.agents.storage.lvm_activate import CHECK_MS, START_MS, STOP_MS, check_volume_list
-from hasim.util.fast_replace import replace
 
 CLVMD = "clvmd"
 
