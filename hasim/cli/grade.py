@@ -5,6 +5,7 @@ import sys
 from argparse import ArgumentTypeError, Namespace
 from collections.abc import Collection
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from hasim.cli.arguments import CommandParser, make_number_type
@@ -108,6 +109,7 @@ def run(args: Namespace) -> ExitStatus:
     feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
     upload_path = _derive_path(args.output, "-upload.csv") if roster and roster.system else ""
     found = _collect_submissions(args, roster, [args.output, report_path, feedback_folder, upload_path])
+    roster = _describe_learners(args, roster, found)
     sources = list({str(path) for submission in found.submissions for path in submission.files})
     sources += _list_own_inputs(args)
     _check_outputs([args.output, report_path, upload_path], sources)
@@ -148,14 +150,21 @@ def _derive_path(output: str | None, ending: str) -> str:
 
 
 def _load_roster(args: Namespace) -> Roster | None:
-    """Read the roster if there is one, and print what was read."""
+    """Read the roster if there is one."""
     if not args.roster:
         if args.encoding:
             raise CommandError("--encoding applies only to --roster", ExitStatus.USAGE)
         return None
     with report_read_errors(args.roster, ValueError):
-        roster = read_roster(args.roster, args.encoding)
-    print(escape_control_characters(f"{args.roster}: {roster.describe(args.lang)}"), file=sys.stderr)
+        return read_roster(args.roster, args.encoding)
+
+
+def _describe_learners(args: Namespace, roster: Roster | None, found: ClassSubmissions) -> Roster | None:
+    """Print who was taken as the class, and return the roster with only their entries."""
+    if roster:
+        roster = replace(roster, entries=[entry for entry in roster.entries if entry not in found.omitted])
+    text = f"{args.roster}: {roster.describe(args.lang)}" if roster else found.describe_learners(args.lang)
+    print(escape_control_characters(text), file=sys.stderr)
     return roster
 
 
@@ -173,8 +182,6 @@ def _collect_submissions(args: Namespace, roster: Roster | None, outputs: list[s
     if not found.submissions:
         problem = "no notebooks, session files, or learner folders found"
         raise CommandError(f"{args.paths[0]}: {problem}", ExitStatus.NO_INPUT)
-    if not roster:
-        print(escape_control_characters(found.describe_learners(args.lang)), file=sys.stderr)
     return found
 
 
@@ -197,7 +204,7 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
         print_error(message)
     if errors:
         return ExitStatus.INVALID_DATA
-    return ExitStatus.INCONCLUSIVE if warnings or found.unowned else ExitStatus.OK
+    return ExitStatus.INCONCLUSIVE if warnings or found.unowned or found.possible_groups else ExitStatus.OK
 
 
 def _refuse_dropped_grades(gradebook: str, path: str, lang: str) -> None:

@@ -28,6 +28,11 @@ def match_lms_name(name: str) -> re.Match[str] | None:
     return CANVAS_NAME.match(name) or MOODLE_NAME.match(name)
 
 
+def get_system(match: re.Match[str]) -> str:
+    """Return the system for a result of `match_lms_name`."""
+    return MOODLE if match.re is MOODLE_NAME else CANVAS
+
+
 def remove_suffixes(name: str) -> str:
     """Return "ann" for "ann", "ann.ipynb", "ann.ipynb.txt", and "ann.hasim.jsonl"."""
     if suffix := get_file_kind(name):

@@ -1,13 +1,20 @@
 """Assign files to learners without a roster, by the layout of the class folder or archive."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from hasim.course.grading.autosaves import SESSION_SUFFIX
 from hasim.course.grading.entries import ArchiveEntry, DiskEntry, Entry, find_inner_link, split_common_parts
-from hasim.course.grading.file_names import LESSONS_FOLDER, MOODLE_NAME, is_own_name, match_lms_name, remove_suffixes
+from hasim.course.grading.file_names import (
+    LESSONS_FOLDER,
+    MOODLE_NAME,
+    get_system,
+    is_own_name,
+    match_lms_name,
+    remove_suffixes,
+)
 from hasim.course.grading.submitted_files import (
     ARCHIVE_SUFFIX,
     MAX_DEPTH,
@@ -21,10 +28,15 @@ from hasim.course.grading.submitted_files import (
 
 
 class LayoutReader:
-    """A reader that names each learner after a file or folder. `skipped` has the files that it gave to nobody."""
+    """A reader that names each learner after a file or folder. `skipped` has the files that it gave to nobody.
+
+    `ids` has the number that Moodle or Canvas has given to each learner, by system.
+    """
 
     def __init__(self, lang: str, excluded: Collection[Path]) -> None:
         self.skipped: list[Path] = []
+        self.ids: dict[str, dict[str, str]] = defaultdict(dict)
+        self._systems: dict[str, str] = {}
         self._lang = lang
         self._excluded = excluded
         self._readers: dict[tuple[str, str], SubmissionReader] = {}
@@ -136,6 +148,8 @@ class LayoutReader:
         """Return the reader for the learner who owns the file or folder with this name."""
         match = match_lms_name(name)
         learner, lms_id = (match["name"] or match["id"], match["id"]) if match else (remove_suffixes(name), "")
+        if match:
+            self._systems[lms_id] = get_system(match)
         if (learner, lms_id) not in self._readers:
             self._readers[learner, lms_id] = SubmissionReader(LearnerSubmission(learner), self._lang)
         return self._readers[learner, lms_id]
@@ -146,6 +160,8 @@ class LayoutReader:
         for (name, lms_id), reader in self._readers.items():
             submission = reader.finish()
             submission.learner = f"{name} ({lms_id})" if lms_id and counts[name] > 1 else name
+            if lms_id:
+                self.ids[submission.learner].setdefault(self._systems[lms_id], lms_id)
             if submission.learner in self._submissions:
                 self._submissions[submission.learner].extend(submission)
             else:

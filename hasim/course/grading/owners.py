@@ -1,5 +1,6 @@
 """Find the learners on the roster to whom a file belongs, whatever system has named it."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -7,9 +8,9 @@ from unicodedata import normalize
 
 from hasim.course.grading.file_names import (
     BLACKBOARD_NAME,
-    CANVAS,
     MOODLE,
     MOODLE_NAME,
+    get_system,
     is_own_name,
     match_lms_name,
     remove_own_names,
@@ -18,9 +19,9 @@ from hasim.course.grading.file_names import (
 from hasim.course.grading.roster import RosterEntry
 from hasim.host_files import HIDDEN_FOLDER
 
-MIN_STUDENT_NUMBER_DIGITS = 5
-"""A file or folder that has such a number as its whole name is named after a login. A shorter one may be a year."""
 MAX_NAME_WORDS, MAX_PATH_CHARACTERS = 12, 1_000
+_STUDENT_NUMBER = re.compile(r"(?<![a-z\d])\d{5,}(?![a-z\d])")
+"""A shorter number may be a year. Japanese has no space between a number and a word."""
 
 
 class OwnerIndex:
@@ -50,7 +51,7 @@ class OwnerIndex:
                 members = self._find_members(part)
                 break  # The learner has chosen the rest of the path, which may name a partner.
             if position == 0 or not is_own_name(part):
-                found += self._match_text(part)
+                found += self._match_text(part) + self._match_numbers(part)
         owners = set.intersection(*found) if found else set()
         return frozenset(owners if len(owners) == 1 else members)
 
@@ -65,15 +66,27 @@ class OwnerIndex:
             return [self._by_spelling[name] for name in usernames if name in self._by_spelling][:1]
         if not (match := match_lms_name(part[:MAX_PATH_CHARACTERS])):
             return None
-        system = MOODLE if match.re is MOODLE_NAME else CANVAS
+        system = get_system(match)
         user = system, match["id"]
-        found = self._match_text(match[0])
-        # People also choose names that look like Canvas's, such as "lesson_1_2027_lee".
-        if not (found or system == MOODLE or user in self._users or (is_file and len(match["id"]) > 1)):
+        # The system's own numbers are no student numbers.
+        found = self._match_text(match[0]) + self._match_numbers(match["name"])
+        is_export = self._roster[0].user[0] == system
+        # People also choose names that look like Canvas's, such as "lesson_1_2027_lee" and "week_20270002_1_final".
+        is_plausible = is_file and len(match["id"]) > 1 and not (is_export and self._match_numbers(match["id"]))
+        if not (found or system == MOODLE or user in self._users or is_plausible):
             return None
-        if self._roster[0].user[0] == system:
+        if is_export:
             return [own for each in found if (own := {index for index in each if self._roster[index].user == user})]
         return found
+
+    def is_other_user(self, name: str, *, is_file: bool) -> bool:
+        """Return whether the system that has exported the roster has named a file after a user who is not on it."""
+        match = match_lms_name(name[:MAX_PATH_CHARACTERS])
+        if not match or not match["id"] or self.match_system_name(name, is_file=is_file) is None:
+            return False
+        system = get_system(match)
+        # If learners hand in as groups, the number is that of a group.
+        return self._roster[0].user[0] == system and (system, match["id"]) not in self._users and not self._by_group
 
     def _find_members(self, part: str) -> set[int]:
         """Return the members of the only group after which Moodle may have named a file or folder."""
@@ -84,10 +97,12 @@ class OwnerIndex:
     def _match_text(self, text: str) -> list[set[int]]:
         """Return the learners who fit each name in a file name. Of overlapping names, the first and longest counts."""
         pieces = remove_own_names(text[:MAX_PATH_CHARACTERS]).split("/")
-        number = "".join(pieces).strip(" _-")
-        if number.isdigit() and len(number) >= MIN_STUDENT_NUMBER_DIGITS and number in self._by_spelling:
-            return [self._by_spelling[number]]
         return [owners for piece in pieces for owners in self._match_words(split_words(piece))]
+
+    def _match_numbers(self, text: str) -> list[set[int]]:
+        """Return the learners who have each student number in a file name."""
+        numbers = _STUDENT_NUMBER.findall(" ".join(split_words(text[:MAX_PATH_CHARACTERS])))
+        return [self._by_spelling[number] for number in numbers if number in self._by_spelling]
 
     def _match_words(self, words: list[str]) -> Iterator[set[int]]:
         start = 0

@@ -2,16 +2,18 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from hasim.course.grading.file_names import CANVAS, MOODLE
-from hasim.course.grading.roster_columns import RosterColumns, Row, find_columns, has_participant_ids
-from hasim.course.grading.roster_rows import find_heading, format_row, is_footer
-from hasim.course.grading.tables import MAX_ROWS, parse_table, read_table
+from hasim.course.grading.roster_columns import RosterColumns, Row, classify_heading, find_columns, has_participant_ids
+from hasim.course.grading.roster_rows import check_one_person_per_row, find_heading, format_row, is_footer
+from hasim.course.grading.tables import MAX_ROWS, fill_rows, parse_table, read_table
 from hasim.i18n import format_list, translate
 
 CANVAS_SUBHEADING = "Points Possible"
+MAX_DESCRIBING_ROWS = 2
+"""How many rows below a heading may describe the columns, however small the class is."""
 _NO_LEARNERS = 'no learners found; list one name per line, or use a CSV or .xlsx file with a column "name"'
 _NO_VALUE = re.compile(r"#?N/A|#[A-Z/0]+[!?]|\W*", re.IGNORECASE)
 """Matches a spreadsheet's errors, such as "#REF!", and a dash or a rule."""
@@ -23,6 +25,8 @@ class RosterEntry:
 
     A path can spell one of `names` or `logins`, which include e-mail addresses. `numbers` tell namesakes apart. If the
     roster is an export, `user` has the system and the learner's number in it, and `group` the group in Moodle.
+    `ids` has what stays the same if the name changes, by system or heading. An entry that `lacks_id`, unlike the
+    others, may be no learner.
     """
 
     label: str
@@ -32,6 +36,8 @@ class RosterEntry:
     cells: Sequence[str] = ()
     user: tuple[str, str] = ("", "")
     group: str = ""
+    ids: Mapping[str, str] = field(default_factory=dict)
+    lacks_id: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,8 +86,7 @@ def parse_roster(text: str) -> Roster:
 def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
     if len(table) > MAX_ROWS:
         raise ValueError(f"more than {MAX_ROWS} rows")
-    width = max(map(len, table), default=0)
-    table = [row + [""] * (width - len(row)) for row in table]
+    table = fill_rows(table)
     cleaned = {number: list(map(_clean_cell, row)) for number, row in enumerate(table, 1)}
     rows = {number: row for number, row in cleaned.items() if _has_content(row)}
     if not rows:
@@ -96,15 +101,18 @@ def _build_roster(table: list[Row], legacy_encoding: str = "") -> Roster:
         body.popitem()
     columns = find_columns(heading, list(body.values()))
     system, user_column = _detect_system(heading, body.values(), maximums, columns.logins)
+    if not system:
+        check_one_person_per_row(heading, body)
+    id_columns = _find_id_columns(heading, body.values(), columns)
     entries = {
-        number: entry
+        number: replace(entry, ids=_read_ids(row, id_columns, entry.user))
         for number, row in body.items()
         if (entry := _build_entry(row, table[number - 1], columns, (system, row[user_column]))).label
     }
     if not entries:
         raise ValueError(_NO_LEARNERS)
     omitted = [format_row(number, row) for number, row in rows.items() if number not in entries]
-    learners = _label_namesakes(_merge_repeats(entries.values()))
+    learners = _label_namesakes(_mark_missing_ids(_merge_repeats(entries.values())))
     return Roster(learners, heading, columns, system, user_column, maximums, omitted, legacy_encoding)
 
 
@@ -117,6 +125,36 @@ def _detect_system(heading: Row, rows: Collection[Row], maximums: Row, logins: S
         if heading and has_participant_ids([row[column] for row in rows]):
             return MOODLE, column
     return "", 0
+
+
+def _find_id_columns(heading: Row, rows: Collection[Row], columns: RosterColumns) -> dict[str, int]:
+    """Return the columns of IDs and addresses, by heading. Those that only look like logins may have grades."""
+    found = {}
+    for column in columns.logins:
+        cells = [row[column] for row in rows if row[column]]
+        is_row_number = cells == [str(number) for number in range(1, len(cells) + 1)]
+        if not is_row_number:
+            found[heading[column] if heading else str(column + 1)] = column
+    certain = {
+        text: column
+        for text, column in found.items()
+        if classify_heading(text) or any("@" in row[column] for row in rows)
+    }
+    return certain or found
+
+
+def _read_ids(row: Row, id_columns: Mapping[str, int], user: tuple[str, str]) -> dict[str, str]:
+    """Return a learner's IDs, the most lasting one first. A spreadsheet drops leading zeros."""
+    cells = [user, *((text, row[column]) for text, column in id_columns.items())]
+    return {kind: cell.casefold().lstrip("0") for kind, cell in cells if kind and cell}
+
+
+def _mark_missing_ids(entries: list[RosterEntry]) -> list[RosterEntry]:
+    """Mark the entries without an ID, unless that is usual in this roster."""
+    count = sum(bool(entry.ids) for entry in entries)
+    if not count or len(entries) - count > max(count, MAX_DESCRIBING_ROWS):
+        return entries
+    return [replace(entry, lacks_id=not entry.ids) for entry in entries]
 
 
 def _clean_cell(cell: str) -> str:

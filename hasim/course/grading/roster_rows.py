@@ -1,6 +1,7 @@
-"""Find the heading and the footer of a roster. A row is one of them, or a title, only if it cannot be a learner."""
+"""Find the rows of a roster that are not one learner each. A heading, title, or footer is what cannot be a learner."""
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from statistics import mode
 
@@ -21,6 +22,9 @@ _WORD_FOR_NAME = re.compile(r"\bname\b|氏名|名前|者名", re.IGNORECASE)
 """Matches a heading that is as long as a person's name, such as "Your name"."""
 _CODE, _FULL_NAME, _WORD = "code", "full name", "word"
 _HEADING_ADVICE = 'start the file with a heading that has a column "name"'
+_ADDRESS = re.compile(r"<?[^\s,;<>]+@[^\s,;<>]+>?")
+_PEOPLE_SEPARATOR = re.compile("[;；、&＆/／]")
+_KANJI = re.compile("[\u3400-\u9fff]")
 NumberedRows = Mapping[int, Row]
 
 
@@ -80,6 +84,58 @@ def is_footer(number: int, row: Row) -> bool:
     if first.casefold() in _ALSO_NAMES:
         raise _create_error(number, row, "footer", "delete it, or move it up")
     return True
+
+
+def check_one_person_per_row(heading: Row, rows: NumberedRows) -> None:
+    """Raise ValueError if a row seems to list several people, of whom only one would be read."""
+    columns = _list_people_columns(heading, rows)
+    is_only_line = not heading and len(rows) == 1
+    for number, row in rows.items():
+        cells = [cell for column, cell in enumerate(row) if column in columns or {"@", ";"} <= {*cell}]
+        if _has_several_people(cells) or (is_only_line and _is_list(row)):
+            advice = f"put each learner on a line of their own, or {_HEADING_ADVICE}"
+            raise ValueError(f"row {format_row(number, row)} may have several people; {advice}")
+
+
+def _list_people_columns(heading: Row, rows: NumberedRows) -> list[int]:
+    """List the columns in which each name or address would be a learner's, unlike those of partners or subjects."""
+    kinds = list(map(classify_heading, heading))
+    name_column = kinds.index("name") if "name" in kinds else -1
+    columns = []
+    for column, cells in enumerate(zip(*rows.values(), strict=True)):
+        filled = list(filter(None, cells))
+        is_explained = sum(map(bool, heading)) > 1 and heading[column]
+        is_repeated = column > 0 and len(set(filled)) < len(filled)
+        if column == name_column or not (is_explained or is_repeated):
+            columns.append(column)
+    return columns
+
+
+def _has_several_people(cells: Row) -> bool:
+    """Return whether the cells have two full names in one script, or more addresses than one person has."""
+    names: list[str] = []
+    for cell in cells:
+        text = _ADDRESS.sub(";", cell)
+        if text.count(",") > 1:  # One comma may follow a family name.
+            text = text.replace(",", ";")
+        names += filter(_is_personal_name, map(str.strip, _PEOPLE_SEPARATOR.split(text)))
+    # A Japanese name may be followed by its reading, in kana or in Latin letters.
+    scripts = Counter((max(name) < "\u3000", bool(_KANJI.search(name))) for name in set(names))
+    addresses = {address for cell in cells for address in _ADDRESS.findall(cell)}
+    return max(scripts.values(), default=0) > 1 or len(addresses) > (2 if names else 1)
+
+
+def _is_personal_name(text: str) -> bool:
+    """Return whether a text is like a full name, unlike "Section A" or "joined late"."""
+    words = text.split()
+    return _classify_cell(text) == _FULL_NAME and not words[-1][0].islower() and not re.search(r" [A-Z]\Z", text)
+
+
+def _is_list(row: Row) -> bool:
+    """Return whether a roster's only line has more cells of one shape than one person needs."""
+    pieces = [piece.strip() for cell in row for piece in re.split("[,，;；、]", cell) if piece.strip()]
+    shapes = Counter(map(_classify_cell, pieces))
+    return shapes[_FULL_NAME] > 1 or max(shapes.values(), default=0) > 2 or shapes[_CODE] == len(pieces) > 1
 
 
 def format_row(number: int, row: Iterable[str]) -> str:

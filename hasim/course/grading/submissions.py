@@ -1,7 +1,7 @@
 """Assign the files, folders and archives that are passed to ``hasim grade`` to learners."""
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -38,12 +38,21 @@ Owners = frozenset[int]
 
 @dataclass(frozen=True, slots=True)
 class ClassSubmissions:
-    """One submission per learner, the files that may be work but have no owner, and other files that were not read."""
+    """One submission per learner, the files that may be work but have no owner, and other files that were not read.
+
+    `ids` has the `RosterEntry.ids` of each submission. `other_users` has the files of users who are not on the roster,
+    and `possible_groups` those of them that hold a file named after someone who is. `omitted` has the entries of the
+    roster that have neither an ID nor work.
+    """
 
     submissions: list[LearnerSubmission]
     unowned: Sequence[Path] = ()
     skipped: Sequence[Path] = ()
     has_roster: bool = False
+    ids: Sequence[Mapping[str, str]] = ()
+    other_users: Sequence[Path] = ()
+    possible_groups: Sequence[Path] = ()
+    omitted: Sequence[RosterEntry] = ()
 
     def describe_learners(self, lang: str) -> str:
         """Say whom the layout has made the learners, so that the instructor can see a mistake."""
@@ -51,9 +60,11 @@ class ClassSubmissions:
         return translate("grade.learners", lang, count=len(self.submissions), names=names)
 
     def list_notices(self, lang: str) -> list[str]:
-        """Return a line for each file that was given to nobody."""
+        """Return a line for each file that was given to nobody, and each row of the roster that was left out."""
         unowned_key = "grade.no-owner" if self.has_roster else "grade.no-learner"
-        lines = [translate(unowned_key, lang, file=path) for path in self.unowned]
+        lines = [translate(unowned_key, lang, file=path) for path in (*self.unowned, *self.possible_groups)]
+        lines += [translate("grade.other-user", lang, file=path) for path in self.other_users]
+        lines += [translate("roster.no-id", lang, name=entry.label) for entry in self.omitted]
         return lines + [translate("grade.no-learner", lang, file=path) for path in self.skipped]
 
 
@@ -74,19 +85,23 @@ def find_submissions(
     reader = LayoutReader(lang, excluded)
     submissions = reader.read([make_absolute(path) for path in paths])
     unowned = [path for path in reader.skipped if get_file_kind(path.name)]
-    return ClassSubmissions(submissions, unowned, [path for path in reader.skipped if not get_file_kind(path.name)])
+    skipped = [path for path in reader.skipped if not get_file_kind(path.name)]
+    return ClassSubmissions(submissions, unowned, skipped, ids=[reader.ids[each.learner] for each in submissions])
 
 
 class _RosterReader:
     """A reader that gives each file to the learner on the roster whom its path names."""
 
     def __init__(self, roster: Sequence[RosterEntry], lang: str, excluded: Collection[Path]) -> None:
+        self._roster = roster
         self._index = OwnerIndex(roster)
         self._readers = [SubmissionReader(LearnerSubmission(entry.label, group=entry.group), lang) for entry in roster]
         self._lang = lang
         self._excluded = excluded
         self._folder_counts: Counter[Owners] = Counter()
         self._unowned: list[Path] = []
+        self._other_users: list[Path] = []
+        self._possible_groups: list[Path] = []
 
     def read(self, paths: Sequence[Path]) -> ClassSubmissions:
         """Read the paths as the instructor has typed them."""
@@ -103,12 +118,50 @@ class _RosterReader:
                     for owner in owners:
                         self._readers[owner].submission.is_workspace |= path.name == LESSONS_FOLDER
                         entry.read(self._readers[owner])
-                    if not owners and entry.path.name != DOWNLOAD_INDEX and not is_incidental(entry.path):
-                        # The files of a lesson folder are too many to list.
-                        folders = [folder for folder in entry.path.parents if folder.name == LESSONS_FOLDER]
-                        self._unowned.append(path if path in folders else entry.path)
-        submissions = [reader.finish() for reader in self._readers]
-        return ClassSubmissions(submissions, list(dict.fromkeys(self._unowned)), has_roster=True)
+                    if not owners:
+                        self._record_unowned(entry, path)
+        return self._finish()
+
+    def _record_unowned(self, entry: Entry, argument: Path) -> None:
+        """Record why a file or folder, which was found in the path `argument`, is not counted."""
+        if entry.path.name == DOWNLOAD_INDEX or is_incidental(entry.path):
+            return
+        if not self._index.is_other_user(entry.path.name, is_file=not entry.is_folder):
+            # The files of a lesson folder are too many to list.
+            folders = [folder for folder in entry.path.parents if folder.name == LESSONS_FOLDER]
+            self._unowned.append(argument if argument in folders else entry.path)
+        elif self._has_file_of_other_learner(entry):
+            self._possible_groups.append(entry.path)
+        else:
+            self._other_users.append(entry.path)
+
+    def _has_file_of_other_learner(self, folder: Entry) -> bool:
+        """Return whether a file in a folder names a learner whom the folder does not, as that of a group may."""
+        try:
+            names = [child.path.name for child in folder.list_children()]
+        except OSError:
+            return False
+        namesakes = self._index.find_owners([folder.path.name.partition("_")[0]])
+        return any(self._index.find_owners([name]) - namesakes for name in names)
+
+    def _finish(self) -> ClassSubmissions:
+        submissions, ids, omitted = [], [], []
+        for entry, reader in zip(self._roster, self._readers, strict=True):
+            submission = reader.finish()
+            if entry.lacks_id and submission.is_empty:
+                omitted.append(entry)
+            else:
+                submissions.append(submission)
+                ids.append(entry.ids)
+        return ClassSubmissions(
+            submissions,
+            list(dict.fromkeys(self._unowned)),
+            has_roster=True,
+            ids=ids,
+            other_users=self._other_users,
+            possible_groups=self._possible_groups,
+            omitted=omitted,
+        )
 
     def _open(self, path: Path, parts: tuple[str, ...], stack: ExitStack, *, is_only: bool) -> Entry:
         """Return the entry for a path. An archive stays open until `stack` closes."""

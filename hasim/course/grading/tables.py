@@ -64,6 +64,12 @@ def parse_table(text: str) -> list[Row]:
     return rows
 
 
+def fill_rows(table: list[Row]) -> list[Row]:
+    """Return the rows with blank cells added, so that all have the same width."""
+    width = max(map(len, table), default=0)
+    return [row + [""] * (width - len(row)) for row in table]
+
+
 def _read_workbook(data: bytes) -> list[Row]:
     """Return the cells of the only sheet that has any, or else of the only one with a known heading."""
     import pandas as pd

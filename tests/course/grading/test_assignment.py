@@ -184,6 +184,31 @@ def test_upload_needs_an_owner_for_every_file() -> None:
     assert not Path("grades-upload.csv").exists()
 
 
+@pytest.mark.parametrize(
+    ("folder", "status", "message"),
+    [
+        ("Cy Diaz_77_assignsubmission_file", 0, "its user number is not on the roster"),
+        ("Bo Kim_77_assignsubmission_file/Bo Kim", 0, "its user number is not on the roster"),
+        ("Group A_77_assignsubmission_file/Bo Kim", 2, "the name of a group"),
+    ],
+)
+def test_file_of_another_user_withholds_nothing(
+    folder: str, status: int, message: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    hand_in(folder, TASK)
+    assert grade("--lessons", "1", roster=MOODLE) == status
+    assert message in capsys.readouterr().err
+    assert Path("grades-upload.csv").read_text("utf-8") == MOODLE_UPLOAD
+
+
+def test_row_without_an_id_is_left_out_unless_work_has_its_name(capsys: pytest.CaptureFixture[str]) -> None:
+    assert grade(roster="name,email\nPoints,\nAnn Lee,\nBo Kim,bk@example.org\n") == 0
+    assert [row["learner"] for row in read_rows()] == ["Ann Lee", "Bo Kim"]
+    errors = capsys.readouterr().err
+    assert "2 learners" in errors
+    assert "Points: left out" in errors
+
+
 @pytest.mark.parametrize("roster", ["", "Ann Lee\nBo Kim\n"])
 @pytest.mark.parametrize("saving", ["as written", "in Japanese", "by a spreadsheet"])
 def test_second_run_drops_no_grade(roster: str, saving: str, capsys: pytest.CaptureFixture[str]) -> None:

@@ -33,6 +33,13 @@ ANN_AND_BO = ["Ann Lee", "Bo Kim"]
         ("Ann Lee,s1\nBo Kim,s2\n", ANN_AND_BO),
         ("Ann,Lee,al@example.org,Student\nBo,Kim,bk@example.org,Student\n", ANN_AND_BO),
         ("Ann Lee,\nBo Kim,s2\n", ANN_AND_BO),
+        ("Ann Lee,s1\n", ["Ann Lee"]),
+        ("Ann Lee,Section A,joined late\nBo Kim,Section B,\n", ANN_AND_BO),
+        ("Ann Lee,Computer Science\nBo Kim,Computer Science\n", ANN_AND_BO),
+        ("Ann Lee,al@example.org,ann@example.com\nBo Kim,bk@example.org,\n", ANN_AND_BO),
+        ("name,partner\nAnn Lee,Bo Kim\nBo Kim,Ann Lee\n", ANN_AND_BO),
+        ("García López, José María\nLee, Ann\n", ["García López, José María", "Lee, Ann"]),
+        ("山田 花子,ヤマダ ハナコ\n佐藤 太郎,サトウ タロウ\n", ["山田 花子", "佐藤 太郎"]),
         ("Ann Lee,alee\nBo Kim,bkim2\n", ANN_AND_BO),
         ("Ann Lee,#N/A\nBo Kim,1002\n", ANN_AND_BO),
         ("Ann Lee\nNimi\nBo Kim\n", ["Ann Lee", "Nimi", "Bo Kim"]),
@@ -80,6 +87,45 @@ def test_roster_without_clear_rows_is_rejected(text: str, problem: str) -> None:
 def test_row_that_may_be_a_learner_is_named(text: str, row: str) -> None:
     with pytest.raises(ValueError, match=re.escape(f"row {row} may be a learner")):
         parse_roster(text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Ann Lee <al@example.org>; Bo Kim <bk@example.org>\n",
+        "Ann Lee <al@example.org>, Bo Kim <bk@example.org>\nCy Diaz <cd@example.org>\n",
+        '"Lee, Ann" <al@example.org>; "Kim, Bo" <bk@example.org>\n',
+        "al@example.org bk@example.org\n",
+        "email\nal@example.org; bk@example.org\n",
+        "Ann Lee, Bo Kim\n",
+        "Ann Lee\tBo Kim\nCy Diaz\tDi Wu\n",
+        "Lee, Ann; Kim, Bo\n",
+        "ann,bo,cy\n",
+        "name,email\nAnn Lee,al@example.org; Bo Kim,bk@example.org\n",
+        "Ann Lee <al@example.org>; bk@example.org; cd@example.org\nDi Wu\n",
+        "20270001,20270002\n",
+        "山田 花子、佐藤 太郎\n",
+        "Ann Lee\nBo Kim; Cy Diaz\nDi Wu\n",
+        "name\nAnn Lee\nBo Kim, Cy Diaz, Di Wu\n",
+        "name,id\nAnn Lee & Bo Kim,s1\n",
+    ],
+)
+def test_line_with_several_people_is_rejected(text: str) -> None:
+    with pytest.raises(ValueError, match="may have several people"):
+        parse_roster(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "labels"),
+    [
+        ("Last,First,Email,Lab\nDate,,,4-May\nPoints,,,20\nLee,Ann,al@example.org,18\n", ["Date", "Points"]),
+        ("Ann Lee,\nBo Kim,s2\nCy Diaz,s3\n", ["Ann Lee"]),
+        ("name,id\nAnn Lee,s1\nBo Kim,\nCy Diaz,\nDi Wu,\n", []),
+        ("Ann Lee\nBo Kim\n", []),
+    ],
+)
+def test_row_lacks_an_id_only_if_it_is_usual_to_have_one(text: str, labels: list[str]) -> None:
+    assert [entry.label for entry in parse_roster(text).entries if entry.lacks_id] == labels
 
 
 def test_rows_without_a_learner_are_named() -> None:
@@ -138,6 +184,15 @@ Student,ID,SIS Login ID,Section,Week 1 (7)
         ("class/ALEE@example.org/hasim-lessons/en/01-failover.ipynb", 0),
         ("late/山田　花子.ipynb", 3),
         ("late/20231236.ipynb", 3),
+        ("20231236@0012023123/01-failover.ipynb", 3),
+        ("20231236_week3.ipynb", 3),
+        ("課題３２.２０２３１２３６提出.ipynb", 3),
+        ("lesson_1_20231236_final.ipynb", 3),
+        ("leeann_101_20231236_01-failover.ipynb", 0),
+        ("120231236_week3.ipynb", None),
+        ("a20231236f.ipynb", None),
+        ("2023-12-36.ipynb", None),
+        ("Ann Lee/20231236_week3.ipynb", None),
         ("102 Bo Kim/work.ipynb", 1),
         ("Bo Kim/bkim2.ipynb", 2),
         ("Bo Kim/01-failover.ipynb", None),
