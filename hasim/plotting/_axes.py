@@ -284,7 +284,7 @@ def shorten_names(names: Iterable[str], width: float, size: float, *, bold: bool
     ['server1', 'server2']
     """
     labels = {name: name for name in names}
-    for remove_shared in (_remove_domains, _remove_shared_suffix, _remove_shared_prefix):
+    for remove_shared in (remove_domains, _remove_shared_suffix, _remove_shared_prefix):
         texts = list(labels.values())
         if len(texts) > 1 and any(measure_text(text, size, bold=bold) > width for text in texts):
             labels = dict(zip(labels, remove_shared(texts), strict=True))
@@ -326,7 +326,7 @@ def _find_shared_prefix(names: list[str]) -> str:
     return "".join(column[0] for column in columns)
 
 
-def _remove_domains(names: list[str]) -> list[str]:
+def remove_domains(names: list[str]) -> list[str]:
     """Return the first label of each name, if that tells the names apart."""
     hosts = [name.partition(".")[0] for name in names]
     return hosts if len(set(hosts)) == len(names) else names

@@ -6,8 +6,8 @@ column on its left. The positions depend on which nodes and resources exist, so 
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
-from itertools import pairwise
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain, pairwise
 from typing import Any, Final, NamedTuple
 
 import networkx as nx
@@ -26,7 +26,7 @@ from hasim.plotting._axes import (
     get_size_in_ems,
     measure_text,
     measure_widest,
-    shorten_names,
+    remove_domains,
 )
 from hasim.plotting._marks import (
     DASHED,
@@ -35,7 +35,18 @@ from hasim.plotting._marks import (
     LineStyle,
     Rect,
 )
-from hasim.views.cluster import ClusterView, ResourceView
+from hasim.plotting._placement_names import (
+    CAPTION_OVERHANG,
+    DENSITIES,
+    EDGE_SPAN,
+    MAX_NAME_CHARACTERS,
+    NODE_PADDING,
+    WITHOUT_BADGES,
+    Density,
+    NameWidths,
+    fit_names,
+)
+from hasim.views.cluster import FENCE, ClusterView, ResourceView
 from hasim.views.labels import join_with_commas
 from hasim.views.placement import RESOURCE_KINDS, iter_instance_kinds
 from hasim.views.states import RESOURCE_STATES
@@ -43,16 +54,16 @@ from hasim.views.states import RESOURCE_STATES
 type PlacementGraph = "nx.DiGraph[str]"
 
 # These lengths are multiples of the font size.
-_MIN_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT = 1.2, 5.2, 2.9, 1.7
-NOTE_WIDTH, STATE_WIDTH, NOTE_HEIGHT, FOOTER_HEIGHT, _MIN_EDGE_SPAN = 6.8, 7.3, 1.08, 1.2, 2.4
+_MIN_ROW, _LEGIBLE_ROW, _MAX_ROW, _MIN_NODE_ROW, _BOX_HEIGHT = 1.2, 1.5, 5.2, 2.9, 1.7
+NOTE_WIDTH, STATE_WIDTH, NOTE_HEIGHT, FOOTER_HEIGHT = 6.8, 7.3, 1.08, 1.2
 _MIN_NOTE_WIDTH, _LONG_NOTE_WIDTH, _TWO_NOTE_LINES_ROW = 5, 8.3, 3.9
-_BADGES_WIDTH = 1.9
-"""The room for the letter of a partition, and as much on the other side of the centered name."""
+_BARE_NODE_ROW, _WRAPPED_NODE_ROW = 1.6, 2.7
+"""The rows of a node whose notes are in the footer, with a name of one line and of two."""
 MAX_WIDTH = 34
 """The width of a graph whose names need no more."""
+_MAX_FOOTER_SHARE: Final = 0.25
 _MIN_NODE_SHARE: Final = 0.27
 """The part of the width that the name of a node keeps if not all names fit."""
-_NODE_PADDING, _RESOURCE_PADDING, _NOTE_PADDING, _MIN_ARC_WIDTH, _CAPTION_OVERHANG = 0.6, 0.5, 0.9, 1.4, 0.4
 _INSTANCE_KINDS: Final = ("duplicate", "blocked", "failed", "dead", "untracked", "pending", "promoted", "running")
 INSTANCE_STATES: Final = {kind: RESOURCE_STATES[kind] for kind in _INSTANCE_KINDS} | {
     "reported": RESOURCE_STATES["running"]
@@ -106,39 +117,6 @@ def list_kinds(edge: Mapping[str, Any], *, to_node: bool) -> list[str]:
     return [kind for kind in edge["kinds"] if (kind not in RESOURCE_KINDS) == to_node]
 
 
-class NameWidths(NamedTuple):
-    """The widths of the longest names: of a node, in a resource's box or above a group, and in a note under a node."""
-
-    node: float
-    resource: float
-    note: float
-
-    @classmethod
-    def from_views(cls, views: Sequence[ClusterView], max_characters: int | None = None) -> NameWidths:
-        """Measure the names, or their first characters."""
-        nodes = {node.name for view in views for node in view.nodes}
-        resources = {resource.id: resource for view in views for resource in view.resources}
-        groups = {resource.group for view in views for resource in view.resources if resource.group}
-
-        def measure(names: Iterable[str], scale: float = SMALL_FONT_SCALE, *, bold: bool = False) -> float:
-            return measure_widest((name[:max_characters] for name in names), scale, bold=bold)
-
-        box_width = max(measure(resources), measure(groups) - _CAPTION_OVERHANG)
-        # A helper seldom has a note, which can then go into the footer.
-        note_width = measure(name for name, resource in resources.items() if not resource.is_helper)
-        return cls(measure(nodes, 1, bold=True), box_width, note_width)
-
-    def measure_side(self, *, has_sides: bool) -> float:
-        """Return the least width of a node with its edges and its notes."""
-        box_width = self.node + _NODE_PADDING + (0 if has_sides else _BADGES_WIDTH)
-        return max(box_width + _MIN_EDGE_SPAN, self.note + _NOTE_PADDING)
-
-    def measure_graph(self, *, has_sides: bool) -> float:
-        """Return the least width of a graph that has whole names."""
-        side = self.measure_side(has_sides=has_sides)
-        return side + self.resource + _RESOURCE_PADDING + (side if has_sides else _MIN_ARC_WIDTH) + 0.01
-
-
 def measure_least_height(node_count: int, resource_count: int) -> float:
     """Return the height below which a graph omits nodes or resources."""
     return max(node_count * _MIN_NODE_ROW, resource_count * _MIN_ROW) + FOOTER_HEIGHT
@@ -168,8 +146,10 @@ def _select_nodes(
     return sorted(ranked[:capacity], key=names.index)
 
 
-def _select_resources(versions: Mapping[str, list[ResourceView]], nodes: list[str], capacity: int) -> list[str]:
-    """Return the resources that fit, in order. Those that have changed, failed or stopped are preferred."""
+def _select_resources(
+    versions: Mapping[str, list[ResourceView]], nodes: list[str], capacity: int, selected: str
+) -> list[str]:
+    """Return the resources that fit, in order. Those that are `selected`, changed, failed or stopped win."""
     names = list(versions)
     if len(names) <= capacity:
         return names
@@ -179,10 +159,20 @@ def _select_resources(versions: Mapping[str, list[ResourceView]], nodes: list[st
         states = [(each.fail_counts, list(iter_instance_kinds(each, nodes))) for each in versions[name]]
         is_unchanged = all(state == states[0] for state in states)
         fail_counts, instances = states[0]
-        return is_unchanged, not fail_counts, bool(instances)
+        return name != selected, is_unchanged, not fail_counts, bool(instances)
 
     ranked = sorted(names, key=rank)
     return sorted(ranked[:capacity], key=names.index)
+
+
+def _list_idle_devices(versions: Mapping[str, list[ResourceView]], selected: str) -> set[str]:
+    """Return the fence devices that have not failed and are not selected."""
+    devices = {name: known for name, known in versions.items() if known[-1].kind == FENCE}
+    return {
+        name
+        for name, known in devices.items()
+        if selected not in (name, *known[-1].parents) and not any(each.fail_counts for each in known)
+    }
 
 
 def wrap_text(text: str, width: float) -> list[str]:
@@ -195,6 +185,23 @@ def wrap_text(text: str, width: float) -> list[str]:
     return [line.strip() for line in lines]
 
 
+class _Plan(NamedTuple):
+    """A way to fit the names. `nodes` has the label of each node, which may lack its domain."""
+
+    nodes: Mapping[str, str]
+    density: Density
+    has_sides: bool
+
+    def measure(self, resources: Sequence[str], max_characters: int | None = None) -> NameWidths:
+        """Measure the names, or their first characters."""
+        nodes = [label[:max_characters] for label in self.nodes.values()]
+        return NameWidths.from_names(nodes, [name[:max_characters] for name in resources], self.density)
+
+    def measure_graph(self, resources: Sequence[str]) -> float:
+        """Return the least width of a graph that has whole names."""
+        return self.measure(resources).measure_graph(self.density, has_sides=self.has_sides)
+
+
 def _format_score(score: int) -> str:
     sign = "+" if score > 0 else "−"
     magnitude = "∞" if abs(score) >= INFINITY else abs(score)
@@ -204,7 +211,16 @@ def _format_score(score: int) -> str:
 class GraphLayout:
     """The positions, names and colors of the vertices, which all moments share. The first view gives their order."""
 
-    def __init__(self, ax: Axes, views: Sequence[ClusterView], lang: str, *, legend: bool) -> None:
+    def __init__(
+        self,
+        ax: Axes,
+        views: Sequence[ClusterView],
+        lang: str,
+        *,
+        legend: bool,
+        selected: str = "",
+        footer_lines: int = 1,
+    ) -> None:
         self.lang = lang
         self.legend = legend
         self.palette = get_palette(ax)
@@ -213,22 +229,34 @@ class GraphLayout:
         self.group_fill = blend(ax, self.palette.muted, 0.08)
         self.width, self.height = get_size_in_ems(ax)
 
+        self.footer_lines = footer_lines
+        self.footer_height = FOOTER_HEIGHT + (footer_lines - 1) * LINE_HEIGHT
+
         # Choose the nodes and resources that fit above the footer.
-        height = self.height - FOOTER_HEIGHT
+        height = self.height - self.footer_height
         all_nodes = list(dict.fromkeys(node.name for view in views for node in view.nodes))
         versions = _list_versions(views)
         self._widths = NameWidths.from_views(views)
-        self.has_sides = len(all_nodes) == 2 and self._prefers_sides()
-        """Whether there is one node on each side of the resources, instead of a column of nodes on the left."""
-        node_capacity = 2 if self.has_sides else max(1, int(height / _MIN_NODE_ROW))
-        resource_capacity = max(1, int(height / _MIN_ROW))
+        fits_all_nodes = len(all_nodes) <= max(2, height / _BARE_NODE_ROW)
+        node_capacity = len(all_nodes) if fits_all_nodes else max(1, int(height / _MIN_NODE_ROW))
         nodes = _select_nodes(views, versions, all_nodes, node_capacity)
-        resources = _select_resources(versions, all_nodes, resource_capacity)
-        self.omitted = {"nodes": len(all_nodes) - len(nodes), "resources": len(versions) - len(resources)}
+        self._allows_sides = len(all_nodes) == 2 and self._prefers_sides()
+        resource_capacity = max(1, int(height / _MIN_ROW))
+        devices = self._find_hidden_devices(nodes, versions, resource_capacity, selected)
+        candidates = {name: known for name, known in versions.items() if name not in devices}
+        resources = _select_resources(candidates, all_nodes, resource_capacity, selected)
+        noun = "resources" if len(resources) < len(candidates) else "devices"
+        self.omitted = {"nodes": len(all_nodes) - len(nodes), noun: len(versions) - len(resources)}
         self.groups = {name: versions[name][-1].group for name in resources}
 
-        width = min(self.width, max(MAX_WIDTH, self._widths.measure_graph(has_sides=self.has_sides) + _MIN_EDGE_SPAN))
-        self._size_nodes(nodes, width, height)
+        plan, widths = self._choose_plan(nodes, resources, height)
+        self.has_sides = plan.has_sides
+        """Whether there is one node on each side of the resources, instead of a column of nodes on the left."""
+        self.density = plan.density
+        self.has_badges = not self.has_sides and bool(plan.density.badges_width)
+        """Whether the box of a node has room for the letter of its partition."""
+        width = min(self.width, max(MAX_WIDTH, self._widths.measure_graph(has_sides=self.has_sides) + EDGE_SPAN))
+        self._size_nodes(plan.nodes, widths, width, height)
         self._size_resources(resources, width, height)
         self._arrange_columns(width)
         self._arrange_resources(resources, height)
@@ -237,33 +265,78 @@ class GraphLayout:
     def _prefers_sides(self) -> bool:
         """Return whether two nodes fit on both sides of the resources, or would gain little from a column."""
         needed = self._widths.measure_graph(has_sides=True)
-        return needed <= max(self.width, self._widths.measure_graph(has_sides=False) + _MIN_EDGE_SPAN)
+        return needed <= max(self.width, self._widths.measure_graph(has_sides=False) + EDGE_SPAN)
 
-    def _size_nodes(self, nodes: list[str], width: float, height: float) -> None:
+    def _find_hidden_devices(
+        self, nodes: list[str], versions: Mapping[str, list[ResourceView]], capacity: int, selected: str
+    ) -> set[str]:
+        """Return the fence devices that make way, because they would take the row or the width of other names."""
+        devices = _list_idle_devices(versions, selected)
+        others = [name for name in versions if name not in devices]
+        if not devices or not others:
+            return set()
+        plain = _Plan({name: name for name in nodes}, WITHOUT_BADGES, has_sides=False)
+        is_narrow = plain.measure_graph(list(versions)) > self.width
+        is_widest = measure_widest(devices, 1) > measure_widest(others, 1)
+        return devices if len(versions) > capacity or (is_narrow and is_widest) else set()
+
+    def _iter_plans(self, nodes: list[str], resources: list[str], height: float) -> Iterator[_Plan]:
+        """Yield the plans that the height allows, from the roomiest to the tightest."""
+        whole = {name: name for name in nodes}
+        labels = [whole]
+        if any(len(name) > MAX_NAME_CHARACTERS for name in nodes):
+            labels.append(dict(zip(nodes, remove_domains(nodes), strict=True)))
+        if self._allows_sides:
+            yield from (_Plan(whole, density, has_sides=True) for density in DENSITIES if not density.is_wrapped)
+        for density in DENSITIES:
+            if density.wraps_nodes and height / len(nodes) < _WRAPPED_NODE_ROW:
+                continue
+            if density.wraps_resources and not self._fits_wrapped(labels[-1], resources, density, height):
+                continue
+            yield from (_Plan(each, density, has_sides=False) for each in labels)
+
+    def _fits_wrapped(self, nodes: Mapping[str, str], resources: list[str], density: Density, height: float) -> bool:
+        """Return whether the rows are high enough for a second line in each resource that needs one."""
+        room = self.width - NameWidths.from_names(nodes.values(), [], density).measure_graph(density, has_sides=False)
+        wrapped = [name for name in resources if measure_text(name, SMALL_FONT_SCALE) > room]
+        return len(resources) * _MIN_ROW + len(wrapped) * NOTE_HEIGHT <= height
+
+    def _choose_plan(self, nodes: list[str], resources: list[str], height: float) -> tuple[_Plan, NameWidths]:
+        """Return the first plan with whole names, or else the last, and the widths that its names may count on."""
+        for plan in self._iter_plans(nodes, resources, height):
+            if plan.measure_graph(resources) <= self.width:
+                return plan, plan.measure(resources)
+        return plan, plan.measure(resources, MAX_NAME_CHARACTERS)
+
+    def _size_nodes(self, labels: Mapping[str, str], widths: NameWidths, width: float, height: float) -> None:
         """Set the labels of the nodes and the width of their boxes, in a graph of this size."""
+        density = self.density
         side_count = 2 if self.has_sides else 1
         # What is missing is first taken from the nodes, which often share a part of their names.
-        spare = (width - self._widths.measure_graph(has_sides=self.has_sides)) / side_count
-        name_room = max(self._widths.node + spare, _MIN_NODE_SHARE * width - 0.3)
-        self.node_names = shorten_names(nodes, name_room, 1, bold=True)
-        name_width = max(measure_text(name, 1, bold=True) for name in self.node_names.values())
-        # Two nodes stand on both sides of the resources. In a column, each box has room for its partition's letter.
-        badge_width = 0 if self.has_sides else _BADGES_WIDTH
+        spare = (width - widths.measure_graph(density, has_sides=self.has_sides)) / side_count
+        name_room = widths.node + spare / 2 if spare >= 0 else max(widths.node + spare, _MIN_NODE_SHARE * width - 0.3)
+        lines = fit_names(labels.values(), name_room, density.node_scale, wraps=density.wraps_nodes, bold=True)
+        self.node_lines = {name: lines[label] for name, label in labels.items()}
+        self.node_names = {name: "".join(each) for name, each in self.node_lines.items()}
+        name_width = measure_widest(chain.from_iterable(lines.values()), density.node_scale, bold=True)
         # The edges start at the box of a node, so a wide box keeps them away from the notes under it.
         share = 0.22 if self.has_sides else 0.29
         preferred_width = min(NOTE_WIDTH, share * width)
-        if not self.has_sides and height / len(nodes) < _TWO_NOTE_LINES_ROW:  # A note takes one long line.
+        if not self.has_sides and height / len(labels) < _TWO_NOTE_LINES_ROW:  # A note takes one long line.
             preferred_width = min(_LONG_NOTE_WIDTH, 0.42 * width)
         if self._widths.note > NOTE_WIDTH:
             preferred_width = max(preferred_width, self._widths.note)
-        max_width = self._widths.measure_side(has_sides=self.has_sides) + spare - _MIN_EDGE_SPAN
-        self._node_width = max(name_width + _NODE_PADDING + badge_width, min(preferred_width, max_width))
+        # The names of groups, and those that are still too long, have the first claim to what is spare.
+        unclaimed = spare - (self._widths.resource - widths.resource) / side_count
+        max_width = widths.measure_side(density, has_sides=self.has_sides) + unclaimed - density.edge_span
+        least_width = name_width + NODE_PADDING + (density.badges_width if self.has_badges else 0)
+        self._node_width = max(least_width, min(preferred_width, max_width))
 
     def _size_resources(self, resources: list[str], width: float, height: float) -> None:
         """Set the labels, font scale, line thickness and box width of the resources."""
         # Leave room for a node and its edges on the left and, with two nodes, on the right. Lengths are in ems.
-        left_margin = self._node_width + _MIN_EDGE_SPAN
-        right_margin = left_margin if self.has_sides else _MIN_ARC_WIDTH
+        left_margin = self._node_width + self.density.edge_span
+        right_margin = left_margin if self.has_sides else self.density.arc_width
         room = max(4, width - left_margin - right_margin)
 
         # A crowded column gets a smaller font.
@@ -273,11 +346,14 @@ class GraphLayout:
         self.scale = SMALL_FONT_SCALE if self._is_compact else 1
         self.thickness = 0.7 if len(resources) * 2 > height else 1  # Thin lines are easier to follow in a crowd.
 
-        self.names = shorten_names(resources, room - 0.4, self.scale)
+        self.lines = fit_names(resources, room - 0.4, self.scale, wraps=self.density.wraps_resources)
+        self.names = {name: "".join(lines) for name, lines in self.lines.items()}
         groups = {group for group in self.groups.values() if group}
-        self.group_names = shorten_names(sorted(groups), room + _CAPTION_OVERHANG, SMALL_FONT_SCALE)
-        widths = [measure_text(name, self.scale) for name in self.names.values()]
-        widths += [measure_text(name, SMALL_FONT_SCALE) - 0.9 - _CAPTION_OVERHANG for name in self.group_names.values()]
+        group_widths = {group: measure_text(group, SMALL_FONT_SCALE) - CAPTION_OVERHANG for group in groups}
+        self.captioned_groups = {group for group in groups if group_widths[group] <= room}
+        """The groups whose names fit above their members."""
+        widths = [measure_widest(lines, self.scale) for lines in self.lines.values()]
+        widths += [group_widths[group] - 0.9 for group in self.captioned_groups]
         name_width = max(widths, default=0)
         min_width = 3 if self._is_compact else 4.2
         self._resource_width = min(room, max(min_width, name_width + 0.9))
@@ -291,8 +367,8 @@ class GraphLayout:
         else:  # The resources stand on the right, but leave room for the arcs between them.
             free_width = width - self._node_width - self._resource_width
             arc_share = 0.25 if self._is_compact else 0.5
-            arc_width = min(free_width - 2 * _MIN_EDGE_SPAN, arc_share * free_width, 6)
-            least_arc_width = clamp(free_width - _MIN_EDGE_SPAN - 0.2, 0.4, _MIN_ARC_WIDTH)
+            arc_width = min(free_width - 2 * EDGE_SPAN, arc_share * free_width, 6)
+            least_arc_width = clamp(free_width - self.density.edge_span - 0.2, 0.4, self.density.arc_width)
             self.center = self.right - max(least_arc_width, arc_width) - self._resource_width / 2
 
     def _arrange_resources(self, names: list[str], height: float) -> None:
@@ -301,7 +377,9 @@ class GraphLayout:
         starts_group = [bool(group) and group != above for above, group in pairwise([None, *self.groups.values()])]
         group_count = sum(starts_group)
         row_count = max(1, len(names))
-        has_room_for_captions = (height - LINE_HEIGHT * group_count) / row_count >= 2
+        second_lines = {name: (len(self.lines[name]) - 1) * NOTE_HEIGHT for name in names}
+        height -= sum(second_lines.values())
+        has_room_for_captions = self.captioned_groups and (height - LINE_HEIGHT * group_count) / row_count >= 2
         self.caption_height = LINE_HEIGHT if has_room_for_captions else 0
         total_caption_height = self.caption_height * group_count
         row_height = min(_MAX_ROW, (height - total_caption_height) / row_count)
@@ -314,7 +392,9 @@ class GraphLayout:
         self.resources = {}
         for name, has_caption in zip(names, starts_group, strict=True):
             y += row_height + (self.caption_height if has_caption else 0)
-            self.resources[name] = Rect(self.center, y, self._resource_width, max(1.1, box_height))
+            extra = second_lines[name]
+            self.resources[name] = Rect(self.center, y + extra / 2, self._resource_width, max(1.1, box_height) + extra)
+            y += extra
 
     def _arrange_nodes(self, names: list[str], height: float) -> None:
         """Set the box of each node, and the y coordinate down to which its notes may reach.
@@ -323,7 +403,8 @@ class GraphLayout:
         """
         width = self._node_width
         row_height = height if self.has_sides else height / len(names)
-        box_height = clamp(0.3 * row_height, 1.3, _BOX_HEIGHT)
+        line_count = max(map(len, self.node_lines.values()))
+        box_height = clamp(0.3 * row_height, 1.3, _BOX_HEIGHT) + (line_count - 1) * NOTE_HEIGHT
         # The box is centered in its row, unless that leaves less than three lines for its notes.
         spare_height = row_height - box_height
         top_margin = max(0, min(spare_height / 2, spare_height - 0.5 - 3 * NOTE_HEIGHT))
@@ -336,6 +417,15 @@ class GraphLayout:
             x = self.right - width / 2 if is_on_right else self.left + width / 2
             self.nodes[name] = Rect(x, top + center_offset, width, box_height)
             self.note_bottoms[name] = top + row_height - 0.3
+
+    def count_spare_lines(self) -> int:
+        """Return how many more lines the footer can take from the rows before they are crowded."""
+        node_row = _MIN_NODE_ROW + (NOTE_HEIGHT if self.density.wraps_nodes else 0)
+        nodes_height = node_row * (1 if self.has_sides else len(self.nodes))
+        resources_height = sum(_LEGIBLE_ROW + (len(lines) - 1) * NOTE_HEIGHT for lines in self.lines.values())
+        spare_height = self.height - self.footer_height - max(nodes_height, resources_height)
+        limit = _MAX_FOOTER_SHARE * self.height - self.footer_height
+        return max(0, int(min(spare_height, limit) / LINE_HEIGHT))
 
     def share_group(self, one: str, other: str) -> bool:
         """Return whether two resources are members of the same group."""

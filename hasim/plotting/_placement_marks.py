@@ -1,7 +1,7 @@
 """The boxes, edges, and labels of one moment of a placement plot.
 
 The label of an arrow lies on it, and that of an edge to a node is a note under the node that names its resource. What
-has no room there goes into the last line of the plot.
+has no room there goes into the footer.
 """
 
 from collections import defaultdict
@@ -17,7 +17,6 @@ from hasim.plotting._axes import (
     SMALL_FONT_SCALE,
     measure_text,
     mix_colors,
-    shorten_text,
 )
 from hasim.plotting._marks import (
     LINE_HEIGHT,
@@ -29,10 +28,9 @@ from hasim.plotting._marks import (
     Rule,
     VertexLabel,
     list_state_marks,
-    list_tooltip_marks,
 )
+from hasim.plotting._placement_footer import FooterNote, count_lines, list_footer_marks
 from hasim.plotting._placement_layout import (
-    FOOTER_HEIGHT,
     INSTANCE_STATES,
     NOTE_HEIGHT,
     RANKS,
@@ -60,16 +58,11 @@ class _NodeLine(NamedTuple):
     gid: str
 
 
-class _FooterNote(NamedTuple):
-    """A note in the footer. Its `forms` are ordered from long to short."""
-
-    forms: list[str]
-    color: str
-    gid: str
-
-
 class Drawing:
-    """The marks of one graph. Helper resources are drawn pale, except the `selected` one."""
+    """The marks of one graph. Helper resources are drawn pale, except the `selected` one.
+
+    `missing_lines` is the number of lines that the footer lacks for its notes in full.
+    """
 
     def __init__(self, layout: GraphLayout, graph: PlacementGraph, selected: str) -> None:
         self.marks: list[Mark] = []
@@ -85,6 +78,8 @@ class Drawing:
         self._paths: list[tuple[Edge, list[tuple[Point, Point]]]] = []  # Each edge, with its straight segments.
         # The notes of the footer, each with the resources that it describes and the names of their targets.
         self._footer_remarks: dict[Phrase, list[tuple[str, str]]] = defaultdict(list)
+        self._footer_states: dict[tuple[str, str], list[str]] = defaultdict(list)  # The nodes by (text, color).
+        self._unnamed_groups: list[str] = []
 
         # The boxes and edges come first, because the labels take the space that they leave.
         self._nodes = {name: self._add_node(name) for name in list_nodes(graph) if name in layout.nodes}
@@ -135,14 +130,21 @@ class Drawing:
         gid = f"node:{name}={state}"
         style = NODE_STATES[node["shown_state"]]
         fill = layout.background if style.tone == "ok" else layout.pale_fills[style.tone]
-        tooltip = name if layout.node_names[name] != name else ""
+        tooltip = name if layout.node_lines[name] != (name,) else ""
         self._add_box(Box(rect, fill, style.get_color(self._palette), gid=gid, tooltip=tooltip), style)
-        label = Label(rect.x, rect.y, layout.node_names[name], scale=1, bold=True)
         partition_letter = node.get("side")
-        if partition_letter and not layout.has_sides:
+        if partition_letter and layout.has_badges:
             self.marks.append(Label(rect.left + 0.7, rect.y, partition_letter, gid=f"partition:{name}"))
-        self.marks.append(VertexLabel(self._graph, name, label))
+        self._add_name(
+            name, layout.node_lines[name], Label(rect.x, rect.y, "", scale=layout.density.node_scale, bold=True)
+        )
         return rect
+
+    def _add_name(self, name: str, lines: Sequence[str], style: Label) -> None:
+        """Add the lines of a vertex's name, centered on the position of `style`."""
+        for row, line in enumerate(lines):
+            y = style.y + (row - (len(lines) - 1) / 2) * NOTE_HEIGHT
+            self.marks.append(VertexLabel(self._graph, name, style._replace(y=y, text=line)))
 
     def _add_boundaries(self) -> None:
         """Draw a line between the neighbors in a column of nodes that are in different partitions."""
@@ -172,10 +174,9 @@ class Drawing:
         elif kind:  # Any other resource that has an instance is filled.
             fill = color
             text_color = layout.background
-        tooltip = name if layout.names[name] != name else ""
+        tooltip = name if layout.lines[name] != (name,) else ""
         self._add_box(Box(rect, fill, outline, rounding=0.35, gid=f"resource:{name}", tooltip=tooltip), style)
-        label = Label(rect.x, rect.y, layout.names[name], text_color, scale=layout.scale)
-        self.marks.append(VertexLabel(self._graph, name, label))
+        self._add_name(name, layout.lines[name], Label(rect.x, rect.y, "", text_color, scale=layout.scale))
         return rect
 
     def _find_shown_kind(self, name: str) -> str:
@@ -282,10 +283,11 @@ class Drawing:
         width = max(member.width for member in members)
         rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
         self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
-        label = Label(rect.x, top + 0.62, layout.group_names[group], self._palette.muted)
-        if layout.caption_height and self._is_free(label.rect):
+        label = Label(rect.x, top + 0.62, group, self._palette.muted)
+        if layout.caption_height and group in layout.captioned_groups and self._is_free(label.rect):
             self._add(label)
-            self.marks += list_tooltip_marks(label._replace(gid="caption"), group)
+        else:
+            self._unnamed_groups.append(group)
 
     def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
         """Draw the edges between (source, target) pairs, and yield each with the labels that it needs."""
@@ -370,7 +372,7 @@ class Drawing:
 
     def _is_free(self, rect: Rect) -> bool:
         """Return whether a rectangle is inside the plot, above the footer, and overlaps no box or label."""
-        max_y = self._layout.height - FOOTER_HEIGHT - rect.height / 2 + 0.01
+        max_y = self._layout.height - self._layout.footer_height - rect.height / 2 + 0.01
         is_inside = rect.is_within_width(self._layout.width) and rect.height / 2 <= rect.y <= max_y
         return is_inside and not any(map(rect.overlaps, self._taken))
 
@@ -443,8 +445,12 @@ class Drawing:
             return
         rect = self._nodes[node]
         top = rect.bottom + 0.1
-        max_lines = int((self._layout.note_bottoms[node] - top) / NOTE_HEIGHT + 0.01)
+        max_lines = max(0, int((self._layout.note_bottoms[node] - top) / NOTE_HEIGHT + 0.01))
         lines = self._wrap_states(node, states, max_lines)
+        if not max_lines:
+            lines = []
+            for state in states:
+                self._footer_states[state].append(self._layout.node_names[node])
 
         lines += self._place_phrases(node, edges_by_phrase, max_lines - len(lines))
         self._add_node_lines(rect, top, lines[:max_lines])
@@ -487,11 +493,11 @@ class Drawing:
         styles = [NODE_STATES[state] for state in states if state != "online"]
         notes = [(style.format_word(layout.lang), style.get_color(self._palette)) for style in styles]
         partition_letter = node.get("side")
-        if partition_letter and layout.has_sides:  # With a column of nodes, the letter is inside the box instead.
+        if partition_letter and not layout.has_badges:
             notes.append((translate("placement.partition", layout.lang, side=partition_letter), self._palette.muted))
         return notes
 
-    def _format_inquorate_note(self) -> _FooterNote | None:
+    def _format_inquorate_note(self) -> FooterNote | None:
         """Return one note for all partitions without quorum, unless each of them is a single node."""
         # The partition letter of each node without quorum. It is "" if the cluster is not split.
         sides = [node.get("side", "") for node in self._graph.nodes.values() if node.get("quorate") is False]
@@ -503,7 +509,7 @@ class Drawing:
         subject = join_with_commas(letters, self._layout.lang)
         if subject:
             text = f"{subject}: {text}"
-        return _FooterNote([text], style.get_color(self._palette), "inquorate")
+        return FooterNote([text], style.get_color(self._palette), "inquorate")
 
     def _wrap_states(self, node: str, states: Sequence[tuple[str, str]], capacity: int) -> list[_NodeLine]:
         """Return the lines for the (text, color) states of a node, joined into one if they exceed `capacity`."""
@@ -535,62 +541,62 @@ class Drawing:
         self.marks += [Box(label.rect, self._layout.background + "bb") for label in crossed]
 
     def _add_footer(self, *, has_key: bool) -> None:
-        """Write the notes from left to right in the last line, shortening or counting those that do not fit.
-
-        Each note has several `forms`, from long to short. The one with the gid "omitted" counts hidden boxes.
-        """
+        """Write the notes that found no other place, and the keys."""
         layout = self._layout
-        notes = self._list_footer_notes(has_key=has_key)
-        x = layout.left
-        y = layout.height - FOOTER_HEIGHT / 2
-        for index, (forms, color, gid) in enumerate(notes):
-            remaining_count = len(notes) - index
-            room = layout.right - x
-            if remaining_count > 1:
-                room -= 2.2  # Leave room to count the notes that do not fit.
-            labels = [Label(x, y, form, color, "left", gid=gid) for form in forms]
-            longest = labels[0]
-            fitting = next((label for label in labels if label.rect.width <= room + 0.2), None)
+        notes = self._list_footer_notes()
+        keys = self._list_keys(has_key=has_key and all(note.gid == "omitted" for note in notes))
+        if count_lines(layout, notes) > layout.footer_lines:
+            notes = self._lift_note(notes)
+        self.missing_lines = max(0, count_lines(layout, notes) - layout.footer_lines)
+        self.marks += list_footer_marks(layout, notes, keys)
 
-            # The full text in the line above is better than a shorter form.
-            above = longest._replace(x=layout.left, y=y - LINE_HEIGHT - 0.1)
-            if fitting is not longest and self._is_clear(above.rect):
-                self._add(above)
-                continue
-            if fitting is None:
-                if gid != "omitted":  # Eliding any other note could remove a word such as "not".
-                    self._add(Label(x, y, f"(+{remaining_count})", self._palette.muted, "left", gid="omitted"))
-                    break
-                fitting = longest._replace(text=shorten_text(forms[-1], room, SMALL_FONT_SCALE))
-            self._add(fitting)
-            x += fitting.rect.width + 0.5
-
-    def _list_footer_notes(self, *, has_key: bool) -> list[_FooterNote]:
-        """Return the notes about quorum, hidden boxes and labels that did not fit or, without any, a legend entry."""
+    def _lift_note(self, notes: Sequence[FooterNote]) -> list[FooterNote]:
+        """Write the longest note that has room in the line above the footer, and return the others."""
         layout = self._layout
-        muted = self._palette.muted
-        notes = [self._inquorate_note] if self._inquorate_note else []
-        omitted = [
-            translate(f"placement.more_{noun}", layout.lang, count=count)
+        y = layout.height - layout.footer_height - LINE_HEIGHT / 2 - 0.05
+        for note in sorted(notes, key=lambda note: -len(note.forms[0])):
+            label = Label(layout.left, y, note.forms[0], note.color, "left", gid=note.gid)
+            if self._is_clear(label.rect):
+                self._add(label)
+                return [other for other in notes if other is not note]
+        return list(notes)
+
+    def _list_footer_notes(self) -> list[FooterNote]:
+        """Return the notes about quorum, hidden boxes, and the states and labels that did not fit."""
+        layout = self._layout
+        omitted = {
+            noun: FooterNote(
+                [translate(f"placement.more_{noun}", layout.lang, count=count)], self._palette.muted, "omitted"
+            )
             for noun, count in layout.omitted.items()
             if count
-        ]
-        if omitted:
-            notes.append(_FooterNote([join_with_commas(omitted, layout.lang)], muted, "omitted"))
+        }
+        notes = [self._inquorate_note] if self._inquorate_note else []
+        notes += [note for noun, note in omitted.items() if noun != "devices"]
+        for (text, color), nodes in self._footer_states.items():
+            notes.append(FooterNote([f"{join_with_commas(nodes, layout.lang)}: {text}"], color, "state"))
         notes += [self._format_remark(phrase, pairs) for phrase, pairs in sorted(self._footer_remarks.items())]
-        if notes:
-            return notes
+        return notes + [note for noun, note in omitted.items() if noun == "devices"]
 
-        # Explain the letters of the partitions if they are shown, or else the line of a running instance.
+    def _list_keys(self, *, has_key: bool) -> list[FooterNote]:
+        """Return the keys of the partitions' letters or else the line of a running instance, and of unnamed groups."""
+        layout = self._layout
+        muted = self._palette.muted
+        keys = []
         letters = sorted(set(nx.get_node_attributes(self._graph, "side").values()))
-        if letters and not layout.has_sides and layout.legend:
-            key = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
-            return [_FooterNote([key], muted, "key")]
-        if has_key:
-            return [_FooterNote([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key")]
-        return []
+        if letters and layout.has_badges and layout.legend:
+            text = translate("placement.partitions", layout.lang, sides=" | ".join(letters))
+            keys.append(FooterNote([text], muted, "key"))
+        elif has_key:
+            keys.append(FooterNote([f"— {translate('placement.edge.running', layout.lang)}"], self._palette.ok, "key"))
+        if self._unnamed_groups and layout.legend:
+            count = len(self._unnamed_groups)
+            names = join_with_commas(self._unnamed_groups, layout.lang)
+            named = translate("placement.shaded_groups", layout.lang, count=count, names=names)
+            keys.append(FooterNote([named, translate("placement.shaded", layout.lang, count=count)], muted, "key"))
+        return keys
 
-    def _format_remark(self, phrase: Phrase, pairs: Sequence[tuple[str, str]]) -> _FooterNote:
+    def _format_remark(self, phrase: Phrase, pairs: Sequence[tuple[str, str]]) -> FooterNote:
         """Return the footer note for a label that did not fit, such as "web → node1: prefers +50".
 
         `pairs` are (resource, target) names. The target is "" if the label is about the resource alone.
@@ -602,8 +608,8 @@ class Drawing:
         if first_target:
             arrows = join_with_commas([f"{layout.names[name]} → {target}" for name, target in pairs], layout.lang)
             kind = list(STYLES)[phrase.rank]  # A rank is a position in STYLES.
-            if kind in RESOURCE_KINDS:  # A colocation or an ordering must name both resources.
-                subjects = [arrows]
+            if kind in RESOURCE_KINDS:  # A colocation or an ordering names both resources or neither.
+                subjects = [arrows, translate("placement.arrows", layout.lang, count=len(pairs))]
             else:  # The short forms leave it to the edges to show which nodes are meant.
                 subjects = [arrows, *subjects]
-        return _FooterNote([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label")
+        return FooterNote([f"{subject}: {phrase.text}" for subject in subjects], phrase.color, "label")

@@ -1,7 +1,7 @@
 """The placement plot, which draws the graph of `build_placement_graph`."""
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Final
+from functools import partial
 
 import networkx as nx
 from matplotlib.axes import Axes
@@ -22,12 +22,12 @@ from hasim.plotting._placement_layout import (
     FOOTER_HEIGHT,
     MAX_WIDTH,
     GraphLayout,
-    NameWidths,
     PlacementGraph,
     list_kinds,
     measure_least_height,
 )
 from hasim.plotting._placement_marks import Drawing
+from hasim.plotting._placement_names import MAX_NAME_CHARACTERS, NameWidths
 from hasim.views.alt_text import describe_placement
 from hasim.views.cluster import ClusterView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
@@ -38,8 +38,6 @@ from hasim.views.session_protocol import get_language
 # These lengths are multiples of the font size.
 _MARGIN, _TITLE_HEIGHT, _MAX_HEIGHT, _MIN_WIDTH = 0.5, 2.4, 160, 16.5
 _FEW_BOXES, _ARCS_WIDTH, _SPARE_WIDTH = 3, 4, 3
-_MAX_NAME_CHARACTERS: Final = 24
-"""A longer name gets no more room at the expense of the timeline."""
 
 
 def measure_graph(view: ClusterView) -> tuple[float, float]:
@@ -57,7 +55,7 @@ def measure_graph(view: ClusterView) -> tuple[float, float]:
 
 def measure_least_size(view: ClusterView) -> tuple[float, float]:
     """Return the size, in multiples of the font size, below which the graph shortens ordinary names or omits boxes."""
-    names = NameWidths.from_views([view], _MAX_NAME_CHARACTERS)
+    names = NameWidths.from_views([view], MAX_NAME_CHARACTERS)
     height = measure_least_height(len(view.nodes), len(view.resources))
     return max(names.measure_graph(has_sides=False), _MIN_WIDTH), height
 
@@ -143,12 +141,19 @@ def plot_placement(
     ax.set_axis_off()
     views = moments or [view]
     distinct_views = {id(each): each for each in views}  # Views are not hashable.
-    layout = GraphLayout(ax, [views[-1], *distinct_views.values()], lang, legend=legend)
+    create_layout = partial(
+        GraphLayout, ax, [views[-1], *distinct_views.values()], lang, legend=legend, selected=selected
+    )
+    layout = create_layout()
     graphs, indices = _build_graphs(distinct_views, layout.resources)
+    drawings = [Drawing(layout, graph, selected) for graph in graphs]
+    # Lower rows can send more labels to the footer, which then needs another line.
+    while added := min(max(each.missing_lines for each in drawings), layout.count_spare_lines()):
+        layout = create_layout(footer_lines=layout.footer_lines + added)
+        drawings = [Drawing(layout, graph, selected) for graph in graphs]
     ax.set_xlim(0, layout.width)
     ax.set_ylim(layout.height, 0)
-    marks = [Drawing(layout, graph, selected).marks for graph in graphs]
-    draw_marks(ax, [marks[indices[id(each)]] for each in views], ax.transData)
+    draw_marks(ax, [drawings[indices[id(each)]].marks for each in views], ax.transData)
     return finish_axes(ax, title, describe_placement(view, lang))
 
 

@@ -1,11 +1,14 @@
 """Tests that names are whole, and that shortened ones can still be told apart."""
 
+import random
 import re
 
 import pytest
+from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 
-from hasim import Cluster
+from hasim import Cluster, plot_placement
+from hasim.i18n import LANGUAGES
 from hasim.plotting._axes import measure_text, shorten_names
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, measure_plots_size, open_figure, render_moments
@@ -69,7 +72,7 @@ def test_shortened_name_has_a_tooltip() -> None:
     nodes = [f"database-{number}.production.tokyo.example.com" for number in (1, 2)]
     resources = [f"rsc_SAPHanaTopology_production_{site}_HDB00_replication" for site in ("east", "west")]
     svg, _, _ = render_moments(play_failures(nodes, resources), (), (645, 300), LIGHT, lang="en")
-    assert set(re.findall("<title>(.*?)</title>", svg)) == {*nodes, *resources}
+    assert set(re.findall("<title>(.*?)</title>", svg)) >= {*nodes, *resources}
     svg, _, _ = render_moments(play_failures(NODES, RESOURCES), (), (645, 300), LIGHT, lang="en")
     assert "<title>" not in svg
 
@@ -82,6 +85,39 @@ def test_least_size_of_both_plots_has_whole_names_and_does_not_follow_the_histor
     assert measure_plots_size(cluster) == size
     svg, _, _ = render_moments(cluster, (), (size[0] + 1, 300), LIGHT, lang="en")
     assert "<title>" not in svg
+
+
+def draw_name(draw: random.Random, length: int) -> str:
+    words = ["lon", "web", "prod", "billing", "PRD", "HDB00", "postgres", "replication", "db", "MainWebServer"]
+    return draw.choice("-_").join(draw.choices(words, k=12))[: length - 1]
+
+
+def read_names(ax: Axes) -> set[str]:
+    """Return the text in each box of a placement plot, with its lines joined."""
+    boxes = [each.get_bbox() for each in ax.patches if each.get_gid().startswith(("node:", "resource:"))]
+    texts = [text for text in ax.texts if text.get_gid() == "label"]
+    return {"".join(text.get_text() for text in texts if box.contains(*text.get_position())) for box in boxes}
+
+
+@pytest.mark.slow
+@pytest.mark.exhaustive(sample=8)
+@pytest.mark.parametrize("seed", range(40))
+def test_placement_on_the_board_has_whole_names_of_up_to_24_characters(seed: int) -> None:
+    draw = random.Random(seed)
+    stem = draw_name(draw, draw.choice([15, 20, 24])).replace("_", "-")
+    nodes = [f"{stem}{number}" for number in range(draw.randint(2, 4))]
+    resources = [f"{draw_name(draw, draw.choice([12, 20, 24]))}{number}" for number in range(draw.randint(2, 6))]
+    cluster = Cluster(nodes)
+    for name in resources:
+        cluster.add_resource(name)
+    cluster.add_group("group_of_the_first_two_1", resources[:2])
+    cluster.ban(resources[-1], nodes[0])
+    cluster.standby(nodes[-1])
+    with open_figure((320 / CSS_DPI, 210 / CSS_DPI)) as figure:
+        ax = plot_placement(cluster, ax=figure.add_axes((0, 0, 1, 1)), lang=draw.choice(LANGUAGES))
+        ax.set_title("", loc="left")
+        assert read_names(ax) == {*nodes, *resources}
+        assert find_defects(figure) == []
 
 
 def test_domain_is_dropped_even_if_only_some_names_have_it() -> None:

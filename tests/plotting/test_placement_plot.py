@@ -1,5 +1,6 @@
 """Tests for the content and layout of the placement plot."""
 
+import re
 from dataclasses import replace
 from math import inf
 from unittest.mock import patch
@@ -17,7 +18,7 @@ from hasim import Cluster, Session, plot_placement
 from hasim.core.cib import INFINITY
 from hasim.i18n import LANGUAGES, translate
 from hasim.plotting.rendering import open_figure
-from hasim.views.cluster import ClusterView, HostView, NodeView, ResourceView
+from hasim.views.cluster import FENCE, ClusterView, HostView, NodeView, ResourceView
 from hasim.views.cluster_builder import ViewSource
 from hasim.views.placement import build_placement_graph
 from tests.plotting.inspection import find_defects, read_texts
@@ -213,6 +214,46 @@ def test_crowded_plot_keeps_node_states_bans_and_thresholds(lang: str) -> None:
     assert read_notes(ax, "node1") == f"dummy0: {translate('placement.edge.threshold', lang)}"
     assert read_notes(ax, "node2") == f"dummy1: {translate('placement.edge.ban', lang)}"
     assert translate("node.inquorate", lang) in read_notes(ax, "node4")
+
+
+def read_low_plot(view: ViewSource, lang: str = "en", selected: str = "") -> list[str]:
+    ax = plot_placement(view, ax=Figure((3, 1.2)).add_axes((0, 0, 1, 1)), lang=lang, selected=selected)
+    return [text.get_text() for text in ax.texts]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("lang", "note"), [("en", "2 fence devices not shown"), ("ja", "フェンスデバイス 2 個は省略")])
+def test_idle_fence_devices_make_way_for_services(lang: str, note: str) -> None:
+    view = create_view(2, 4)
+    devices = [ResourceView(f"fence{number}", running=("node0",), kind=FENCE) for number in range(4)]
+    devices[0] = replace(devices[0], fail_counts={"node1": 1})
+    texts = read_low_plot(replace(view, resources=(*devices, *view.resources)), lang, selected="fence3")
+    assert {"fence0", "fence3", "dummy0", "dummy1", "dummy2", "dummy3", note} <= set(texts)
+
+
+@pytest.mark.slow
+def test_low_plot_keeps_the_selected_resource_and_the_states_of_all_nodes() -> None:
+    assert "dummy19" in read_low_plot(create_view(2, 20), selected="dummy19")
+    view = create_view(4, 2)
+    texts = read_low_plot(replace(view, nodes=(*view.nodes[:3], NodeView("node3", "standby"))))
+    assert {"node0", "node1", "node2", "node3", "node3: standby"} <= set(texts)
+
+
+@pytest.mark.slow
+def test_footer_grows_for_the_labels_of_arrows_or_counts_them_in_words() -> None:
+    cluster = Cluster(2)
+    names = ["address", "database", "storage", "exports", "frontend"]
+    for name in names:
+        cluster.add_resource(name)
+    cluster.add_order("address", "storage")
+    cluster.add_order("database", "frontend")
+    cluster.add_colocation("frontend", "address", 50)
+    cluster.add_colocation("exports", "database", -50)
+    cluster.add_colocation("frontend", "storage", 20)
+    whole = " ".join(read_texts(plot_placement(cluster).figure))
+    assert [label for label in ("then", "with +50", "not with −50", "with +20") if label not in whole] == []
+    assert "not shown" not in whole
+    assert any(re.fullmatch(r"\d notes not shown", text) for text in read_low_plot(cluster))
 
 
 def test_names_lose_what_they_share() -> None:
