@@ -403,7 +403,8 @@ class Task:
         if self.is_step:
             warnings = advice.StepReview(session, solution, self._meets_goals, checkpoint).list_warnings(lang, tools)
         else:
-            warnings = advice.describe_detours(session, lambda: advice.apply_solution(session, solution), lang)
+            solve = partial(advice.apply_solution, session, solution)
+            warnings = advice.describe_detours(session, solve, self._meets_goals, lang)
         return (*advice.describe_missing_pages(session, lang), *warnings)
 
     def list_remaining_warnings(self, attempt: Session, later: World, lang: str) -> list[HarmWarning]:

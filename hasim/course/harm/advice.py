@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import islice, pairwise
 from typing import Final, NamedTuple
 
@@ -10,6 +10,7 @@ from hasim.core.cib import Unsupported
 from hasim.course.exercise import Inputs
 from hasim.course.goals.queries import fork_at_start, has_event, iter_records, list_inputs
 from hasim.course.harm.conduct import find_failed, find_new_fail_counts, find_victims, iter_bypasses
+from hasim.course.harm.fault_tests import omit_tests
 from hasim.course.harm.reversals import iter_reversals
 from hasim.course.harm.rules import STEP_RULES, Harm, Rule, find_harm, find_leftovers, find_new_hazards
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs
@@ -87,7 +88,9 @@ class StepReview:
         warnings, notes = self._review(lang, tools)
         # Temporary harm, such as downtime, is mentioned only if there is nothing else to say.
         if not warnings and not notes:
-            detours = describe_detours(self._session, lambda: self._sample, lang) or self._describe_failures(lang)
+            detours = describe_detours(self._session, lambda: self._sample, self._meets_goals, lang)
+            if not detours and self._describe_failures(self._session, lang):
+                detours = self._describe_failures(omit_tests(self._session, self._meets_goals), lang)
             return detours if detours and self._sample_meets_goals else ()
         texts = []
         for warning in warnings:
@@ -95,16 +98,15 @@ class StepReview:
             texts.append(join_sentences([warning.text, fallback], lang))
         return (*texts, *sorted(notes))
 
-    def _describe_failures(self, lang: str) -> tuple[str, ...]:
-        """Return at most one warning about a resource that the learner has needlessly taken down or left failed."""
-        session = self._session
+    def _describe_failures(self, session: Session, lang: str) -> tuple[str, ...]:
+        """Return at most one warning about a resource that an attempt has needlessly taken down or left failed."""
         victims = find_victims(session)
         counted = find_new_fail_counts(session)
         if not (victims or counted):
             return ()
         intended = find_victims(self._sample) | find_failed(self._sample)
         for name in sorted(victims - intended):
-            if self._is_takedown_needless(name):
+            if self._is_takedown_needless(session, name):
                 return (translate("harm.taken_down", lang, name=name),)
         # A step that is about a failure can cause others in turn. A takedown has been dealt with above.
         if intended or victims or self._solved.powered_off or self._solved.faults:
@@ -114,14 +116,14 @@ class StepReview:
         caused = sorted(counted - find_failed(untouched))
         return (translate("harm.left_failed", lang, name=caused[0]),) if caused else ()
 
-    def _is_takedown_needless(self, name: str) -> bool:
+    def _is_takedown_needless(self, session: Session, name: str) -> bool:
         """Return whether the attempt meets the goals without the inputs that took a primitive down."""
         if not (find_victims(self._sample) or find_failed(self._sample) or self._solved.powered_off):
             return True
-        steps = self._session.history
+        steps = session.history
         kept = [step for step in steps if all(name != victim for run in step.programs for victim, _ in run.victims)]
         with suppress(SessionError):
-            return self._meets_goals(simulate(fork_at_start(self._session), *list_inputs(kept), settle=False))
+            return self._meets_goals(simulate(fork_at_start(session), *list_inputs(kept), settle=False))
         return False
 
     def list_remaining_warnings(self, later: World, lang: str, tools: str) -> list[HarmWarning]:
@@ -218,41 +220,69 @@ class StepReview:
         return None
 
 
-def describe_detours(attempt: Session, solve: Callable[[], Session], lang: str) -> tuple[str, ...]:
+def describe_detours(
+    attempt: Session, solve: Callable[[], Session], meets_goals: Callable[[Session], bool], lang: str
+) -> tuple[str, ...]:
     """Return at most one warning about harm that fails no task, such as a crash, a second copy, or downtime.
 
-    `solve` returns the session of the sample solution. Harm that also occurs there is not reported.
+    `solve` returns the session of the sample solution. Harm that also occurs there is not reported. Nor is a crash or
+    downtime that only a test has caused.
     """
-    # Measuring the downtime replays the inputs, so it is done only if a working website may have been stopped.
-    response = probe_website(Simulation(attempt.replay.initial_world))
-    was_served = response is not None and response.seen == OK
-    has_stopped = was_served and has_event(attempt, OperationRecord, operation="stop")
-    detours = dict(_find_detours(attempt))
-    seconds, duplicated = _measure_downtime(attempt) if has_stopped else StepDowntime()
-    if duplicated and not is_website_down(attempt.replay.initial_world):  # Otherwise, the lesson made the copy.
-        detours["harm.duplicated"] = format_seconds(duplicated)
-    if not (detours or seconds):
-        return ()
+    solve = cache(solve)
+    downtime = _measure_own_downtime(attempt)
+    if warning := _describe_broken_rule(attempt, downtime, solve, lang):
+        return (warning,)
+    warning = _describe_outage(attempt, downtime, solve, lang)
+    if warning and (untested := omit_tests(attempt, meets_goals)) is not attempt:
+        warning = _describe_outage(untested, _measure_own_downtime(untested), solve, lang)
+    return (warning,) if warning else ()
+
+
+def _describe_broken_rule(attempt: Session, downtime: StepDowntime, solve: Callable[[], Session], lang: str) -> str:
+    """Describe the first risk that an attempt has taken and the sample solution has not, or return ""."""
+    for key, name in dict(_find_broken_rules(attempt)).items():
+        # If the task is to make a service fail, its own controls are one way.
+        is_intended = key == "harm.stopped_by_hand" and find_victims(solve())
+        if not is_intended and key not in dict(_find_broken_rules(solve())):
+            return translate(key, lang, name=name)
+    # If the website is down at the start, the lesson has made the second copy.
+    is_duplicated = downtime.duplicated and not is_website_down(attempt.replay.initial_world)
+    if is_duplicated and not _measure_downtime(solve()).duplicated:
+        return translate("harm.duplicated", lang, name=format_seconds(downtime.duplicated))
+    return ""
+
+
+def _describe_outage(attempt: Session, downtime: StepDowntime, solve: Callable[[], Session], lang: str) -> str:
+    """Describe a crash or downtime that the sample solution does without, or return ""."""
+    crashed = _list_crashed_nodes(attempt)
+    seconds = downtime.down
+    if not (crashed or seconds):
+        return ""
     sample = solve()
-    sample_seconds, sample_duplicated = _measure_downtime(sample) if seconds or duplicated else StepDowntime()
-    sample_detours = dict(_find_detours(sample))
-    if sample_duplicated:
-        detours.pop("harm.duplicated", None)
-    if find_victims(sample):  # The task is to make a service fail, and its own controls are one way.
-        detours.pop("harm.stopped_by_hand", None)
-    for key, name in detours.items():
-        if key not in sample_detours:
-            return (translate(key, lang, name=name),)
-    if seconds and not sample_seconds:
-        return (translate("harm.downtime", lang, name=format_seconds(seconds)),)
+    is_crash_intended = bool(_list_crashed_nodes(sample))
+    if crashed and not is_crash_intended:
+        return translate("harm.crashed", lang, name=crashed[-1])
+    if not seconds:
+        return ""
+    sample_seconds = _measure_downtime(sample).down
+    if not sample_seconds:
+        return translate("harm.downtime", lang, name=format_seconds(seconds))
     # The outage of a failure depends on when a monitor notices it, which the learner does not control.
-    is_failure_intended = "harm.crashed" in sample_detours or has_event(sample, MonitorFailureRecord)
+    is_failure_intended = is_crash_intended or has_event(sample, MonitorFailureRecord)
     # If the task is to stop the website, the downtime only shows how long the learner took for the rest.
     is_outage_intended = is_failure_intended or is_website_down(sample.world)
     if seconds > 2 * sample_seconds + _DOWNTIME_MARGIN_SECONDS and not is_outage_intended:
         needed = format_seconds(sample_seconds)
-        return (translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=needed),)
-    return ()
+        return translate("harm.added_downtime", lang, seconds=format_seconds(seconds), needed=needed)
+    return ""
+
+
+def _measure_own_downtime(session: Session) -> StepDowntime:
+    # Measuring replays the inputs, so it is done only if a working website may have been stopped.
+    response = probe_website(Simulation(session.replay.initial_world))
+    was_served = response is not None and response.seen == OK
+    has_stopped = was_served and has_event(session, OperationRecord, operation="stop")
+    return _measure_downtime(session) if has_stopped else StepDowntime()
 
 
 def _measure_downtime(session: Session) -> StepDowntime:
@@ -291,9 +321,8 @@ def apply_solution(attempt: Session, solution: Inputs) -> Session:
     return initial
 
 
-def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
-    """Yield a message key and a value for each harm that the surveys do not show, the most serious first."""
-    # A learner who builds a cluster from scratch may crash it as a test.
+def _find_broken_rules(session: Session) -> Iterator[tuple[str, str]]:
+    """Yield a message key and a value for each risk that the surveys do not show, the most serious first."""
     if not _starts_with_pacemaker(session):
         return
     worlds = (session.replay.initial_world, *(step.world for step in session.history))
@@ -309,10 +338,18 @@ def _find_detours(session: Session) -> Iterator[tuple[str, str]]:
         if has_no_margin(sim, node):
             yield "harm.watchdog_margin", node
     yield from iter_bypasses(session)
+
+
+def _list_crashed_nodes(session: Session) -> list[str]:
+    """List the nodes that were fenced or went down without a clean shutdown."""
+    if not _starts_with_pacemaker(session):
+        return []
+    nodes = []
     for record in iter_records(session.history):
         match record:
             # A KillRecord has a pid only for a web server, so this matches the other daemons.
             case FaultRecord(fault="power-off" | "crash" | "broken") | KillRecord(pid=None) if record.node:
-                yield "harm.crashed", record.node
+                nodes.append(record.node)
             case FenceSuccessRecord():
-                yield "harm.crashed", record.target
+                nodes.append(record.target)
+    return nodes

@@ -15,22 +15,33 @@ from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 _STARTS: Final = ("systemctl start", "systemctl restart", "apachectl start", "apachectl restart")
 _STOPS: Final = ("systemctl stop", "systemctl kill", "apachectl stop")
+_IMMEDIATE_COMMANDS: Final = {
+    "systemctl enable": "systemctl start",
+    "systemctl disable": "systemctl stop",
+    "systemctl mask": "systemctl stop",
+}
+"""What these commands also do with ``--now``."""
 
 
 def iter_bypasses(session: Session) -> Iterator[tuple[str, str]]:
-    """Yield a message key and a resource for each start or stop of a managed service through its own controls."""
+    """Yield a message key and a resource for each start or stop of a managed service through its own controls.
+
+    A stop counts only on a node where the cluster runs the service.
+    """
     start = before = session.replay.initial_world
     for step in session.history:
         for run in step.programs:
             if run.is_cluster_wide and run.has_intervened:
                 break  # It may have changed what is managed, and `before` does not show that.
-            is_start = run.command in _STARTS or (run.command == "systemctl enable" and "--now" in run.resolved.options)
-            if not (is_start or run.command in _STOPS):
+            command = _IMMEDIATE_COMMANDS.get(run.command) if "--now" in run.resolved.options else run.command
+            if command not in (*_STARTS, *_STOPS):
                 continue
             for leaf, unit in _find_managed_services(before, run):
-                if is_start:
+                if command in _STARTS:
                     yield "harm.started_by_hand", leaf.configured_id
-                elif run.victims or not _is_run_by_systemd(unit, run.node, start, before):
+                    continue
+                is_active_here = any(node.name == run.node for node in leaf.active_on)
+                if is_active_here and (run.victims or not _is_run_by_systemd(unit, run.node, start, before)):
                     yield "harm.stopped_by_hand", leaf.configured_id
         before = step.world
 
@@ -65,7 +76,17 @@ def _is_run_by_systemd(unit: str, node: str, *worlds: World) -> bool:
 
 def find_victims(session: Session) -> set[str]:
     """Return the primitives that a command has taken down without the cluster's knowledge."""
-    return {name for step in session.history for run in step.programs for name, _ in run.victims}
+    runs = ((run, step.world) for step in session.history for run in step.programs)
+    return {name for run, world in runs for name in list_cluster_victims(run, world)}
+
+
+def list_cluster_victims(run: ProgramRun, world: World) -> list[str]:
+    """List the primitives that a program has taken down, except for copies that the cluster was not running."""
+    if not (run.victims and run.old_cib):
+        return []
+    leaves = unpack_cached(run.old_cib, int(world.now), world.timezone).leaves()
+    active = {(leaf.configured_id, node.name) for leaf in leaves for node in leaf.active_on}
+    return [name for name, node in run.victims if (name, node) in active]
 
 
 def find_failed(session: Session) -> set[str]:
