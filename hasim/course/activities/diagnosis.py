@@ -20,12 +20,13 @@ from hasim.core.cib.secrets import mask_text
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.course.exercise import Inputs
+from hasim.course.goals.changes import NormalizedElement, normalize_element
 from hasim.course.goals.queries import list_inputs
 from hasim.course.solutions import is_wait
 from hasim.course.variants import Table, omit_keys
 from hasim.explain import categories
 from hasim.explain.advice.try_cleanups import retest_failure
-from hasim.explain.cause import Cause
+from hasim.explain.cause import Cause, list_cause_changes
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.changing_commands import find_change
 from hasim.explain.runtime_facts import is_running
@@ -37,7 +38,8 @@ from hasim.replay.log.steps import find_last_group
 from hasim.replay.sandbox import Sandbox, simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
-from hasim.simulator.stack.status.cluster_status import find_running, read_fail_counts
+from hasim.simulator.linux.network.firewall import read_permanent_settings
+from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
@@ -79,6 +81,8 @@ class Clue(NamedTuple):
     node: str = ""
     is_proven: bool = False
     """Whether correcting the cause has solved the task on a copy."""
+    is_symptom: bool = False
+    """Whether it is only Pacemaker's view of a node that is missing for another reason."""
 
     def describe(self, lang: str) -> str:
         """Return the cause, followed by where to see it."""
@@ -173,12 +177,26 @@ class AttemptDiagnoser:
         yield from self._find_exported_file()
         yield from self._iter_pending_changes()
         yield from self._find_wrong_address()
-        yield from self._find_new_clues(self._session)
+        symptoms = []
+        for clue in self._find_new_clues(self._session):
+            if clue.is_symptom:
+                symptoms.append(clue)
+            else:
+                yield clue
+        yield from self._find_requested_obstacle()
         if trial and "can_be_fenced" in self._goal_words:  # The test may have to turn fencing on first.
             for clue in self._find_new_clues(simulate(self._session, *trial, settle=False)):
                 # The status of the learner's cluster does not show what happened on the copy.
                 yield clue._replace(command="") if clue.command == _SHOW_STATUS else clue
+        elif any("fault" in data for data in trial):
+            yield from self._find_join_obstacle("clue.after_test", simulate(self._session, *trial, settle=False))
         yield from self._iter_wrong_targets()
+        yield from self._find_outdated_change()
+        if self._stopped_nodes and self._may_name(_START_PATTERN):
+            starts = [{"at": node, "run": _START_COMMAND} for node in self._stopped_nodes]
+            yield from self._find_join_obstacle("clue.after_start", simulate(self._session, *starts))
+        if self._goal_mentions(*_FENCING_KEYS, *_SERVICE_KEYS):  # Otherwise, no fencing would meet the goal.
+            yield from symptoms
 
     def _iter_pending_changes(self) -> Iterator[Clue]:
         yield from self._find_uncommitted_change()
@@ -212,6 +230,34 @@ class AttemptDiagnoser:
             own = self._omit_shared_faults(finding)
             if own is not None:
                 yield from (clue for clue in self._list_clues(own, session.world) if clue.key not in known)
+
+    def _find_join_obstacle(self, key: str, copy: Session) -> Iterator[Clue]:
+        """Yield, in the message `key`, what keeps a node out of the cluster on a copy, but not yet in the attempt."""
+        causes = _list_join_obstacles(copy)
+        if not causes:
+            return
+        references = [self._rewind(0), *filter(None, [self._solved])]
+        known = [(cause.key, cause.fields) for session in references for cause in _list_join_obstacles(session)]
+        for cause in causes:
+            if (cause.key, cause.fields) not in known:
+                nodes = format_list(self._stopped_nodes, self._lang)
+                yield Clue(cause.key, translate(key, self._lang, nodes=nodes, clause=cause.describe(self._lang)))
+
+    def _find_requested_obstacle(self) -> Iterator[Clue]:
+        """Yield a state that the learner has requested, such as a disabled resource, if ending it meets the goal."""
+        viewpoint = find_viewpoint(self._session.world)
+        findings = [item for item in self._session.diagnose(lang=self._lang) if item.is_requested and item.causes]
+        if viewpoint is None or not findings:
+            return
+        initial = [cause for finding in self._rewind(0).diagnose() for cause in finding.causes]
+        for finding in findings:
+            cause = finding.causes[0]
+            if cause.key in categories.OFFLINE or cause in initial or cause in self._required_causes:
+                continue
+            undoing = [{"at": viewpoint.node, "run": change.crm} for change in list_cause_changes([cause])[:1]]
+            if undoing and self._would_advance(undoing):
+                text = translate("clue.requested", self._lang, clause=cause.describe(self._lang))
+                yield Clue(text, text, _SHOW_STATUS)
 
     def _omit_shared_faults(self, finding: Explanation) -> Explanation | None:
         """Remove from a finding what the sample solution has too, although no diagnosis of it says so.
@@ -309,7 +355,8 @@ class AttemptDiagnoser:
             if fault.key not in _PAST_EVENT_KEYS and not fault.key.startswith("situation."):
                 yield self._describe_fault(fault, finding, world)
         if finding.causes and finding.subject in world.nodes:
-            yield self._describe_node(finding, world)
+            is_symptom = finding.causes[0].key in categories.AWAITS_FENCING and world.machines[finding.subject].on
+            yield self._describe_node(finding, world)._replace(is_symptom=is_symptom)
         elif finding.causes:
             yield from self._describe_resource(finding, world)
 
@@ -416,17 +463,14 @@ class AttemptDiagnoser:
 
     def _find_missing_reload(self) -> Iterator[Clue]:
         """Yield the nodes whose saved firewall rules meet the goal once they are loaded."""
-        # A rule from "firewall-cmd --permanent" is pending on its node until a later "--reload".
-        is_pending = {}
-        for program in self._programs:
-            options = program.resolved.options
-            if program.name == "firewall-cmd" and ("--permanent" in options or "--reload" in options):
-                is_pending[program.node] = "--reload" not in options
-        nodes = [node for node in self._session.nodes if is_pending.get(node)]
-        reloads = [{"at": node, "run": "firewall-cmd --reload"} for node in nodes]
-        if nodes and self._would_advance(reloads):
-            text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
-            yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
+        pending = list_unloaded_firewalls(self._session.replay.initial_world, self._session.world)
+        # A node is named only if its reload is needed.
+        for count in range(1, len(pending) + 1):
+            for nodes in combinations(pending, count):
+                if self._would_advance([{"at": node, "run": "firewall-cmd --reload"} for node in nodes]):
+                    text = translate("clue.not_reloaded", self._lang, nodes=format_list(nodes, self._lang))
+                    yield Clue(text, text, "firewall-cmd --list-all", nodes[0])
+                    return
 
     def _find_missing_cleanup(self) -> Iterator[Clue]:
         """Yield a cleanup, if past failures are all that keeps the goal from being met."""
@@ -435,17 +479,16 @@ class AttemptDiagnoser:
             yield from self._try_remaining_step("clue.not_cleaned", self._cleanup, [viewpoint.node], _CLEANUP_PATTERN)
 
     def _try_remaining_step(self, key: str, command: str, nodes: list[str], pattern: str) -> Iterator[Clue]:
-        """Yield the message `key` if `command` meets the goal when it runs on `nodes`. `pattern` matches its kind.
-
-        If the task asks for such a command, that gives the answer away, unless the learner has already tried one.
-        """
-        is_asked_for = re.search(pattern, "\n".join(self._right_lines))
-        tried = (" ".join(chain(*program.resolved)) for program in self._programs)
-        if is_asked_for and not any(re.search(pattern, line) for line in tried):
-            return
-        if nodes and self._would_advance([{"at": node, "run": command} for node in nodes]):
+        """Yield the message `key` if `command` meets the goal when it runs on `nodes`. `pattern` matches its kind."""
+        if nodes and self._may_name(pattern) and self._would_advance([{"at": node, "run": command} for node in nodes]):
             text = translate(key, self._lang, command=command, nodes=format_list(nodes, self._lang))
             yield Clue(text, text, is_proven=True)
+
+    def _may_name(self, pattern: str) -> bool:
+        """Return whether a kind of command is not the task's answer, or the learner has already tried one."""
+        is_asked_for = re.search(pattern, "\n".join(self._right_lines))
+        tried = (" ".join(chain(*program.resolved)) for program in self._programs)
+        return not is_asked_for or any(re.search(pattern, line) for line in tried)
 
     def _find_misspelled_id(self) -> Iterator[Clue]:
         """Yield a clue for each new resource whose id is a misspelling of one that the goal asks for."""
@@ -467,7 +510,8 @@ class AttemptDiagnoser:
         wanted = self._goal_addresses[0]
         initial_addresses = _read_addresses(self._session.replay.initial_world)
         for name, address in sorted(addresses.items() - initial_addresses.items()):
-            text = translate("clue.wrong_address", self._lang, resource=name, address=address, wanted=wanted)
+            key = "clue.wrong_address" if address else "clue.no_address"
+            text = translate(key, self._lang, resource=name, address=address, wanted=wanted)
             yield Clue(text, text, self._show_config)
 
     def _list_changes(self) -> list[tuple[int, RunAction]]:
@@ -490,6 +534,30 @@ class AttemptDiagnoser:
             # If leaving the command out helps too, the other name has only made it harmless.
             if self._would_solve(before, inputs) and not self._try_inputs(before, inputs[1:]):
                 yield self._describe_swap(index, pair)
+
+    def _find_outdated_change(self) -> Iterator[Clue]:
+        """Yield an earlier change of the configuration that spoils a later, right one."""
+        changes = [index for index, _ in self._list_changes()]
+        for index in changes[1:]:
+            is_corrected = any(self._has_sample_effect(later) for later in changes if later > index)
+            if not is_corrected or self._has_sample_effect(index) or not self._list_new_parts(index):
+                continue
+            if self._would_solve(self._rewind(index), list_inputs(self._session.history[index + 1 :])):
+                text = translate("clue.outdated", self._lang, command=mask_text(self._commands[index].line))
+                yield Clue(text, text, self._show_config, is_proven=True)
+
+    def _list_new_parts(self, index: int) -> set[NormalizedElement]:
+        """Return the resources, constraints, and option sets that the command at a position has added or changed."""
+        history = self._session.history
+        before = history[index - 1].world if index else self._session.replay.initial_world
+        return _list_config_parts(history[index].world) - _list_config_parts(before)
+
+    def _has_sample_effect(self, index: int) -> bool:
+        """Return whether the command at a position is one of the solution's, or configures only what that does."""
+        if self._commands[index].line in self._right_lines:
+            return True
+        parts = self._list_new_parts(index)
+        return bool(parts) and self._solved is not None and parts <= _list_config_parts(self._solved.world)
 
     def _describe_swap(self, index: int, pair: tuple[str, str]) -> Clue:
         """Return the clue for a command that has the wrong one of two names, or both in the wrong order.
@@ -516,7 +584,7 @@ class AttemptDiagnoser:
         """
         expected = {name for _, line in self._sample_commands for name in _NAME.findall(line)}
         for index, action in self._list_changes():
-            if action.line in self._right_lines:  # It is right, even if a swap happens to help.
+            if self._has_sample_effect(index):  # It is right, even if a swap happens to help.
                 continue
             used = set(_NAME.findall(action.line))
             resources = _index_resources(self._rewind(index).world)
@@ -589,6 +657,34 @@ def list_edits(replies: Iterable[object]) -> list[str]:
     """List the lines that change the configuration among those entered at the prompt of crm."""
     lines = (reply.removeprefix("configure ") for reply in replies if isinstance(reply, str))
     return [line for line in lines if find_change(ProgramRun("", "crm", ("configure", *line.split()), Dialect.V2_1))]
+
+
+def list_unloaded_firewalls(start: World, world: World) -> list[str]:
+    """List the nodes on which a change to the saved firewall rules since `start` is not in effect."""
+    nodes = []
+    for node in world.nodes:
+        machine = world.machines[node]
+        if machine.on and machine.is_active("firewalld.service"):
+            saved = read_permanent_settings(machine.files)
+            changed = saved ^ read_permanent_settings(start.machines[node].files)
+            if changed & (saved ^ machine.zones):
+                nodes.append(node)
+    return nodes
+
+
+def _list_config_parts(world: World) -> set[NormalizedElement]:
+    """Return the content of each resource, constraint, and option set, without the ids that users choose."""
+    cib = get_current_cib(world)
+    if cib is None:
+        return set()
+    sections = cib.resources, cib.constraints, cib.crm_config, cib.rsc_defaults, cib.op_defaults
+    return {normalize_element(part) for section in sections for part in section.children}
+
+
+def _list_join_obstacles(session: Session) -> list[Cause]:
+    """List what keeps machines from forming one cluster."""
+    causes = (cause for finding in session.diagnose() for cause in finding.causes)
+    return [cause for cause in causes if cause.key.startswith("join.")]
 
 
 def list_words(value: object) -> Iterator[str]:

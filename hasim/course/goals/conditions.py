@@ -36,7 +36,7 @@ from hasim.course.goals.constraints import (
 )
 from hasim.course.goals.named_conditions import CHECKS, OBSERVATIONS
 from hasim.course.goals.queries import run_trial
-from hasim.course.goals.values import format_value, matches_value
+from hasim.course.goals.values import format_value, is_duration, matches_value
 from hasim.course.solutions import list_items, parse_solution
 from hasim.course.variants import Table
 from hasim.data import load_toml
@@ -156,6 +156,8 @@ class ConditionChecker:
             if actual:
                 can_quote_wanted = wanted != "" and isinstance(wanted, str | int)
                 key = "wrong_value" if not met and can_quote_wanted else "value"
+                if not met and actual.isdecimal() and is_duration(wanted):
+                    actual = translate("condition.seconds", self._lang, number=actual)
             elif not met and name in misplaced:
                 key = "set_as_parameter" if kind == "meta" else "set_as_meta"
             else:
@@ -256,9 +258,8 @@ class ConditionChecker:
                 is_together = bool(nodes & other_nodes)
                 met = not is_together
             key = "together"
-            if not is_together:  # A resource that runs twice may be apart on only one of its nodes.
-                key = "apart"
-                fields["nodes"] = format_list(sorted(nodes - other_nodes), self._lang)
+            if not is_together:  # If it shares one of its nodes, the fault is that it runs twice.
+                key = "runs" if nodes & other_nodes else "apart"
             yield self._report(met, key, other=other, **fields)
 
     def check_started(self, resource: str, on: Nodes = "") -> Iterator[ConditionResult]:

@@ -50,6 +50,13 @@ def _is_in_range(actual: str, bounds: Table) -> bool:
     return bool(limits.get("min", number) <= number <= limits.get("max", number))
 
 
+def is_duration(expected: Any) -> bool:
+    """Return whether an expected value, or a limit of it, has a unit of time."""
+    if isinstance(expected, Mapping):
+        return any(map(is_duration, expected.values()))
+    return isinstance(expected, str) and expected[-1:].isalpha() and read_duration(expected) is not None
+
+
 def _parse_number(text: str) -> Any:
     """Return a score, or a duration in seconds, or None."""
     if _INTEGER.fullmatch(text):

@@ -235,8 +235,17 @@ def check_fence_targets(cluster: WorkingSet) -> Iterator[Mistake]:
                 victim = owners.setdefault(outlet, node)
                 message = "check.error.target"
             if victim != node:
-                fields = {"node": node, "other": victim}
+                fields = {"node": node, "other": victim, "parameter": _name_wrong_parameter(device, node, victim)}
                 yield Mistake(f"resource:{device.id} target={node}", device.id, frozenset({device.id}), message, fields)
+
+
+def _name_wrong_parameter(device: FenceDevice, node: str, victim: str) -> str:
+    """Return the parameter with which a device selects the machine `victim` when it is to fence `node`."""
+    if device.aliases.get(node):
+        return "pcmk_host_map"
+    if victim in device.hosts:  # A management board switches only one machine.
+        return "pcmk_host_list"
+    return "ip" if device.parameters.get("ip") else "ipaddr"
 
 
 def _identify_outlet(device: FenceDevice, node: str, dependency: FenceDependency) -> Hashable:

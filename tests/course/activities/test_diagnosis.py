@@ -253,7 +253,7 @@ def test_unfinished_solution_is_not_called_a_mistake(name: str) -> None:
     inputs = list_solution(name)
     for count in range(1, len(inputs)):
         result = attempt_task(name, *inputs[:count]).check()
-        assert not result.is_diagnosed or re.search("but not on|only after", result.hint), (count, result.hint)
+        assert not result.is_diagnosed or re.search("but not on|only after|is in standby", result.hint), result.hint
 
 
 @pytest.mark.exhaustive(sample=1)
