@@ -43,7 +43,7 @@ def test_unchanged_primitive_is_read_once() -> None:
     document = cib(primitive("a"))
     first, second = (unpack_cluster(document, NOW).by_id["a"] for _ in range(2))
     assert first is not second
-    assert first.operation_by_key is second.operation_by_key
+    assert first.derived is second.derived is not None
     assert first.meta is not second.meta
 
 

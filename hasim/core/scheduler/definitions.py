@@ -4,6 +4,7 @@ Most runs follow a change of the status or of one resource, so nearly all primit
 definition with a rule or a reference can depend on anything, and is read again in every run.
 """
 
+import dataclasses
 from collections.abc import Callable
 from functools import wraps
 from typing import Any, Final, NamedTuple
@@ -21,13 +22,8 @@ MAX_DEFINITIONS: Final = 2000
 MAX_SETTINGS: Final = 4
 """The number of different cluster options and defaults for which definitions are remembered."""
 
-DEFINED_FIELDS: Final = (
-    *("agent_class", "provider", "type", "is_remote_connection", "operations", "operation_by_key", "ambiguous"),
-    *("meta", "priority", "stickiness", "migration_threshold", "failure_timeout", "multiple_active", "critical"),
-    *("allow_migrate", "allow_unhealthy_nodes", "managed", "maintenance", "target_role", "next_role", "requires"),
-    *("unique", "utilization", "derived"),
-)
-"""The fields of a new primitive that its definition decides. Of these, a run may change only `meta` in place."""
+_OWN_FIELDS: Final = ("cluster", "id", "element", "parent", "instance", "removed")
+"""The fields that each run sets by itself."""
 
 _select_variable = select_elements(
     lambda element: element.tag == "rule" or "id-ref" in element.attributes or "template" in element.attributes
@@ -35,7 +31,7 @@ _select_variable = select_elements(
 
 
 class _Definition(NamedTuple):
-    """A primitive's element, the resource around it, and the values of `DEFINED_FIELDS`."""
+    """A primitive's element, the resource around it, and the fields that reading it has set."""
 
     element: Element
     place: object
@@ -64,7 +60,7 @@ class KnownDefinitions:
             known[:] = [(settings, self._definitions), *known[: MAX_SETTINGS - 1]]
 
     def find_fields(self, element: Element, parent: Resource | None, instance: int | None) -> dict[str, Any] | None:
-        """Return the `DEFINED_FIELDS` of a primitive, or None if it must be read."""
+        """Return the fields that the definition of a primitive sets, or None if it must be read."""
         known = self._definitions.get((id(element), instance)) if self._definitions else None
         return known.fields if known is not None and known.place == _describe_place(parent) else None
 
@@ -77,9 +73,17 @@ class KnownDefinitions:
         if len(self._definitions) >= MAX_DEFINITIONS:
             self._definitions.clear()
         primitive.derived = {}
-        fields = {name: getattr(primitive, name) for name in DEFINED_FIELDS} | {"meta": dict(primitive.meta)}
+        fields = _list_changed_fields(primitive)
+        fields["meta"] = dict(primitive.meta)  # A run may change only this one in place.
         place = _describe_place(primitive.parent)
         self._definitions[id(primitive.element), primitive.instance] = _Definition(primitive.element, place, fields)
+
+
+def _list_changed_fields(primitive: Primitive) -> dict[str, Any]:
+    """Return the fields of a primitive that differ from their defaults."""
+    blank = Primitive(**{name: getattr(primitive, name) for name in _OWN_FIELDS})
+    values = {each.name: getattr(primitive, each.name) for each in dataclasses.fields(primitive)}
+    return {name: value for name, value in values.items() if value != getattr(blank, name)}
 
 
 def _describe_place(parent: Resource | None) -> object:

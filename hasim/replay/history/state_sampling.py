@@ -17,7 +17,6 @@ from hasim.core.moves import read_ban_ends
 from hasim.core.resource import Bundle, Clone
 from hasim.core.roles import Role
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.replay.history.node_facts import extract_node_facts
 from hasim.replay.history.node_states import NodeStateReader
 from hasim.replay.log.inputs import RunAction, SessionInput
 from hasim.replay.log.steps import Step, apply_within_budget
@@ -27,7 +26,6 @@ from hasim.simulator.linux.storage.device_paths import can_reach, get_volume_key
 from hasim.simulator.stack import Simulation, World
 from hasim.simulator.stack.daemons.daemon_state import list_internal_resources
 from hasim.simulator.stack.primitive_lookup import has_parameter_rules, list_primitives
-from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import (
     get_current_cib,
     read_fail_counts,
@@ -58,7 +56,7 @@ from hasim.util.value_class import value_class
 
 MULTIPLE_ACTIVE: Final = "multiple active"
 """The reason for an outage in which a resource runs, or is promoted, on too many nodes."""
-_read_daemons = attrgetter("disk", "corosync", "fencer", "frozen")
+_read_daemons = attrgetter("cib", "disk", "corosync", "fencer", "frozen")
 _read_hardware = attrgetter("power", "interfaces")
 _RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
@@ -134,22 +132,6 @@ class _ServiceSources(NamedTuple):
     unplugged: frozenset[str]
     response: ClientResponse | None
 
-    def find_changed_parts(self, earlier: _ServiceSources | None) -> set[str] | None:
-        """Return the parts that have started or stopped since `earlier`, or None if any service may be affected."""
-        if earlier is None or (earlier.unplugged, earlier.response) != (self.unplugged, self.response):
-            return None
-        if earlier.activity.keys() != self.activity.keys():
-            return None
-        changed = {name for name, _ in earlier.roles.keys() ^ self.roles.keys()}
-        for node, state in self.activity.items():
-            before = earlier.activity[node]
-            if before == state:
-                continue
-            if before._replace(serving=state.serving) != state:
-                return None
-            changed |= before.serving ^ state.serving
-        return changed
-
 
 class StateSampler:
     """Take samples of successive states, inspecting only the machines that have changed.
@@ -171,8 +153,6 @@ class StateSampler:
 
         # Each result below is cached with its sources, and is computed again when they change.
         self._cluster_sources: list[object] = []
-        self._cibs: list[Cib | None] = []
-        self._cluster_nodes: tuple[str, ...] = ()
         self._read_at = 0.0
         self._fail_counts: dict[tuple[str, str], int] = {}
         self._node_states: dict[str, str] = {}
@@ -248,15 +228,10 @@ class StateSampler:
         # The sources are immutable, so the same objects give the same result, unless time alone changes it.
         sources: list[object] = [sim.network]
         sources += chain(*map(_read_daemons, sim.stacks.values()), *map(_read_hardware, sim.machines.values()))
-        earlier_cibs, self._cibs = self._cibs, [stack.cib for stack in sim.stacks.values()]
         is_current = self._read_at <= sim.now < self.recheck_by and not self._has_date_rules
         if is_current and _are_identical(sources, self._cluster_sources):
-            if _are_identical(earlier_cibs, self._cibs):
-                return
-            if _differ_only_in_history(earlier_cibs, self._cibs) and list_cluster_nodes(sim) == self._cluster_nodes:
-                return
+            return
         self._cluster_sources = sources
-        self._cluster_nodes = list_cluster_nodes(sim)
         self._read_at = sim.now
         self._update_catalog(sim)
         self._fail_counts = read_fail_counts(sim)
@@ -274,7 +249,7 @@ class StateSampler:
             self._response_sources = sources
 
     def _update_services(self, unplugged: frozenset[str]) -> None:
-        """Find the providers of each resource, or the reason why it is down, if one of its parts has changed.
+        """Find the providers of each resource, or the reason why it is down, if the activity has changed.
 
         A resource that is active on too many nodes is down, even if it answers. Otherwise, the website is judged by the
         response that a client gets, and every other resource by what runs on the nodes.
@@ -284,20 +259,11 @@ class StateSampler:
         if sources == self._service_sources:
             return
         activity, roles, _, response = sources
-        changed = sources.find_changed_parts(self._service_sources)
         self._service_sources = sources
-        old_down, old_providers = self._down, self._providers
         self._down, self._providers = {}, {}  # Earlier samples keep the old mappings.
         # Each partition may run its own fence device.
         node_counts = Counter(name for name, _ in roles if name not in catalog.fence_devices)
         for name, service in catalog.resources.items():
-            # A clone can also depend on the website's address, which is not one of its members.
-            if changed is not None and not service.clone and changed.isdisjoint(catalog.members[name]):
-                if name in old_down:
-                    self._down[name] = old_down[name]
-                else:
-                    self._providers[name] = old_providers[name]
-                continue
             served = assess_service(service, activity, unplugged)
             if _is_multiple_active(service, served, node_counts):
                 self._down[name] = MULTIPLE_ACTIVE
@@ -400,21 +366,6 @@ def _has_same_resources(first: Element | None, second: Element | None) -> bool:
             if [node.attributes for node in old.children] != [node.attributes for node in new.children]:
                 return False
         elif old != new:
-            return False
-    return True
-
-
-def _differ_only_in_history(earlier: Sequence[Cib | None], later: Sequence[Cib | None]) -> bool:
-    """Return whether the nodes' CIBs have changed only by operations that affect no node and no parameter."""
-    pairs = {(id(old), id(new)): (old, new) for old, new in zip(earlier, later, strict=True)}
-    if not len(pairs) == len(set(map(id, earlier))) == len(set(map(id, later))):  # Other nodes share a copy now.
-        return False
-    for old, new in pairs.values():
-        if old is new:
-            continue
-        if old is None or new is None or old.configuration is not new.configuration:
-            return False
-        if has_parameter_rules(new.configuration) or extract_node_facts(old) != extract_node_facts(new):
             return False
     return True
 

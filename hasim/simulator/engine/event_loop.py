@@ -60,6 +60,8 @@ class EventLoop:
     ) -> None:
         self.time = time
         self.records: list[EventRecord] = []
+        self.free_events = 0
+        """The number of coming events that count as no work."""
         self._number = number
         self._agenda = list(agenda)
         self._counts = dict(Counter(type(event.data) for event in self._agenda))
@@ -182,8 +184,11 @@ class EventLoop:
         due = self.peek_time()
         if due is None:
             return False
-        spend(_STEPS_PER_EVENT)
-        charge_work(2 * _STEPS_PER_EVENT, per_size=0.125)
+        if self.free_events:
+            self.free_events -= 1
+        else:
+            spend(_STEPS_PER_EVENT)
+            charge_work(2 * _STEPS_PER_EVENT, per_size=0.125)
         self.time = max(self.time, due)  # A subclass that observes the clock must still find the event queued.
         self._dispatch(self._pop())
         return True

@@ -1,15 +1,13 @@
 """Advance simulated time until the cluster is idle."""
 
-from operator import attrgetter, is_
+from operator import attrgetter
 
 from hasim.simulator.linux.events import SleepEndDue, UnitRestartDue, UnitTimeout
 from hasim.simulator.stack.agents import ocf
 from hasim.simulator.stack.agents.simple import START_DELAY_PHASE
 from hasim.simulator.stack.daemons import events
-from hasim.simulator.stack.daemons.executor import repeats_result
 from hasim.simulator.stack.remote.router_node import find_router_node
-from hasim.simulator.stack.world import Simulation, World
-from hasim.util.execution_budget import BudgetPause
+from hasim.simulator.stack.world import Simulation
 
 SETTLE_TIMEOUT_MS = 600_000
 """The maximum time to wait, in milliseconds."""
@@ -26,7 +24,6 @@ BACKGROUND_EVENTS = frozenset(
     }
 )
 """The event types that do not count as cluster activity."""
-_PERIODIC_EVENTS = frozenset({events.MonitorDue, events.ClientRequestDue})
 _get_jobs = attrgetter("jobs")
 
 
@@ -93,58 +90,16 @@ def _predict_next_record(idle: Simulation, started_at: int) -> int | None:
 
     A copy of the idle cluster runs ahead, because only an agent can tell whether a fault concerns it.
     """
-    world = idle.freeze()
-    if _is_steady(_copy_for_prediction(world)):
-        return None
-    sim = _copy_for_prediction(world)
-    while not sim.records and ((busy_now := is_busy(sim)) or _has_pending_monitor(sim, started_at)):
-        if not busy_now:
-            sim.wake_dormant()
-        if not sim.step() or sim.time > started_at + SETTLE_TIMEOUT_MS:
-            return None
-    return sim.time if sim.records else None
-
-
-def _copy_for_prediction(world: World) -> Simulation:
-    sim = Simulation(world)
+    sim = Simulation(idle.freeze())
     sim.logs = False
     for recheck in sim.list_pending(events.RecheckDue):
         sim.cancel(recheck.number)  # A failure that expires in the meantime is not a reaction.
-    return sim
-
-
-def _is_steady(sim: Simulation) -> bool:
-    """Return whether only monitors and the client are left to run, and none of them finds or changes anything.
-
-    Their order and their times then do not matter, so the agents are called without the events around them.
-    """
-    if sim.has_pending(_PERIODIC_EVENTS):
-        return False
-    state = _list_state(sim)
-    with BudgetPause():
-        for node, stack in list(sim.stacks.items()):
-            if not stack.executor:
-                continue
-            for monitor in stack.executor.recurring.values():
-                if not repeats_result(sim, node, monitor):
-                    return False
-    if not all(map(is_, state, _list_state(sim), strict=False)) or sim.event_count != sim.world.number:
-        return False
-    for event in sim.list_events():
-        if isinstance(event.data, events.ClientRequestDue):
-            sim.emit(event.data)
-    return not sim.records
-
-
-def _list_state(sim: Simulation) -> list[object]:
-    return [
-        sim.network,
-        sim.storage,
-        sim.imported_status,
-        *sim.machines.values(),
-        *sim.stacks.values(),
-        *sim.disks.values(),
-    ]
+    sim.wake_dormant()
+    sim.free_events = 2 * len(sim.list_events())  # The size of a saved session omits one run of each monitor.
+    while not sim.records and (is_busy(sim) or _has_pending_monitor(sim, started_at)):
+        if not sim.step() or sim.time > started_at + SETTLE_TIMEOUT_MS:
+            return None
+    return sim.time if sim.records else None
 
 
 def is_busy(sim: Simulation) -> bool:

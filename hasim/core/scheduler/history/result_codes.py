@@ -65,16 +65,12 @@ class RecordedResult:
     """Whether this probe failed due to missing software or invalid parameters. The resource then counts as stopped."""
 
 
-def is_negative_probe(operation: HistoryEntry) -> bool:
-    """Return whether an entry is a probe that has found its resource stopped, and is not recorded as a failure."""
-    is_stopped = (operation.status, operation.rc) == (ExecutionStatus.DONE, AgentStatus.NOT_RUNNING)
-    return operation.is_probe and is_stopped and not operation.id.endswith("_last_failure_0")
-
-
 def is_unsurprising(operation: HistoryEntry) -> bool:
-    """Return whether an operation has ended as expected, or is a negative probe."""
-    is_expected = operation.status == ExecutionStatus.DONE and operation.rc == operation.expected_rc
-    return is_expected or is_negative_probe(operation)
+    """Return whether an operation has ended as expected, or is a probe that has found its resource stopped."""
+    if operation.status != ExecutionStatus.DONE:
+        return False
+    is_negative_probe = operation.is_probe and operation.rc == AgentStatus.NOT_RUNNING
+    return operation.rc == operation.expected_rc or (is_negative_probe and not operation.id.endswith("_last_failure_0"))
 
 
 def read_result(operation: HistoryEntry) -> RecordedResult:

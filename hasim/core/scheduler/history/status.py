@@ -18,7 +18,7 @@ from hasim.core.roles import Role
 from hasim.core.scheduler.ban_scores import ban_everywhere
 from hasim.core.scheduler.history.end_state import finalize_state
 from hasim.core.scheduler.history.evaluation import HistoryState, unpack_operation
-from hasim.core.scheduler.history.result_codes import UNREADABLE, is_negative_probe
+from hasim.core.scheduler.history.result_codes import UNREADABLE
 from hasim.core.scheduler.history.shutdown_lock import read_lock, read_lock_time
 from hasim.core.scheduler.history.sorting import find_active_range, find_active_recurring, sort_by_age
 from hasim.core.scheduler.remote import add_remote_node, link_connection
@@ -41,7 +41,6 @@ class _Entries:
     active_range: tuple[int, int]
     recurring: tuple[HistoryEntry, ...]
     """The recurring operations that are active."""
-    was_only_probed: bool
 
 
 def find_instance(builder: ResourceBuilder, clone: Clone, node: Node, base_id: str) -> Primitive | None:
@@ -151,26 +150,9 @@ def _read_state(cluster: WorkingSet, builder: ResourceBuilder, node: Node, state
         return
     histories, launched = _list_histories(lrm_resources)
     for entries in histories:
-        resource = cluster.by_id.get(entries.name)
-        if entries.was_only_probed and isinstance(resource, Primitive) and _is_undisturbed(resource):
-            # In a large cluster, most histories only say that no probe is needed.
-            cluster.histories.append(
-                ResourceHistory(node, entries.element, entries.operations, entries.by_age, resource)
-            )
-            resource.known_on.add(node)
-            resource.next_role = resource.target_role
-        else:
-            _read_history(cluster, builder, node, entries)
+        _read_history(cluster, builder, node, entries)
     for element in launched:
         _link_orphan_to_launcher(cluster, element)
-
-
-def _is_undisturbed(resource: Primitive) -> bool:
-    """Return whether a primitive stands alone, and nothing has happened to it that a negative probe could affect."""
-    if resource.parent is not None or resource.role is Role.UNKNOWN or resource.cluster.options.shutdown_lock:
-        return False
-    has_events = resource.failed or resource.has_stop_request or resource.partial_source or resource.history_name
-    return not has_events and not resource.failure_timeout
 
 
 @cache_by_identity(64)
@@ -227,8 +209,7 @@ def _read_entries(element: Element) -> _Entries:
     by_age = sort_by_age(operations)
     active_range = find_active_range(by_age)
     recurring = find_active_recurring(by_age, *active_range)
-    is_idle = len(operations) == 1 and is_negative_probe(operations[0])
-    return _Entries(element, element.id, tuple(operations), tuple(by_age), active_range, tuple(recurring), is_idle)
+    return _Entries(element, element.id, tuple(operations), tuple(by_age), active_range, tuple(recurring))
 
 
 def read_entry(element: Element) -> HistoryEntry:
@@ -290,13 +271,10 @@ def _evaluate_history(cluster: WorkingSet, resource: Primitive, history: Resourc
     role_elsewhere = resource.role
     resource.role = Role.UNKNOWN
     state = HistoryState(resource, history)
-    if entries.was_only_probed and not resource.failure_timeout:
-        resource.role, resource.next_role = Role.STOPPED, Role.UNKNOWN
-    else:
-        for operation in entries.by_age:
-            unpack_operation(state, operation)
-        history.start_index, history.stop_index = entries.active_range
-        _record_recurring(cluster, resource, history.node, entries.recurring)
+    for operation in entries.by_age:
+        unpack_operation(state, operation)
+    history.start_index, history.stop_index = entries.active_range
+    _record_recurring(cluster, resource, history.node, entries.recurring)
     finalize_state(state)
     # target-role is an upper limit for the next role.
     target_role = resource.target_role

@@ -217,19 +217,6 @@ def _run_agent_step(sim: Simulation, node: str, flight: InFlightOperation) -> No
     _set_in_flight(sim, node, flight)
 
 
-def repeats_result(sim: Simulation, node: str, monitor: RecurringMonitor) -> bool:
-    """Run the agent of a recurring operation now, and return whether it gives its last result in one step and in time.
-
-    The agent may change `sim`, but the executor takes no note of the run.
-    """
-    request = monitor.request
-    flight = InFlightOperation(request, started_at=sim.time, event=0, repeat=True)
-    outcome = _check_agent_file(sim, node, flight) or _call_agent(sim, node, flight)
-    if isinstance(outcome, ActionPending) or outcome.is_volatile or 0 < request.timeout < outcome.after:
-        return False
-    return outcome.rc == monitor.rc and outcome.status == monitor.status
-
-
 def _call_agent(sim: Simulation, node: str, flight: InFlightOperation) -> ActionOutcome:
     """Run the next phase of an action. An error in the agent fails the operation instead of the simulation."""
     request = flight.request

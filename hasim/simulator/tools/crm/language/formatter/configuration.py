@@ -3,8 +3,7 @@
 An object is shown as XML if its statement would not parse back to the same element.
 """
 
-from collections.abc import Callable, Iterable
-from functools import cache
+from collections.abc import Iterable
 
 from hasim.core.cib import Element
 from hasim.core.cib.identity_cache import cache_by_identity
@@ -21,7 +20,7 @@ from hasim.simulator.tools.crm.language.normalize import (
     normalize_element,
 )
 from hasim.simulator.tools.crm.language.object_index import CibObject, ObjectIndex
-from hasim.simulator.tools.crm.language.object_kinds import BY_TAG, COMMENT_TAG, DEFAULTS_TAGS
+from hasim.simulator.tools.crm.language.object_kinds import COMMENT_TAG, DEFAULTS_TAGS
 from hasim.simulator.tools.crm.language.parser.cursor import ParseContext, StatementSyntaxError
 from hasim.simulator.tools.crm.language.parser.statement import parse_line
 from hasim.simulator.tools.crm.language.parser.tokenizer import QuoteError, split_logical_lines
@@ -53,8 +52,9 @@ class ConfigFormatter:
         )
         self.fault = ""
         """The error message for an unclosed quote, or an empty string. If it is set, crm prints no statements."""
-        self._check_primitive = _make_primitive_check(schema)
-        self._providers: dict[str, list[str]] = {}
+        self._has_looked_up = False
+        """Whether parsing has read another object, on which its result then depends."""
+        self._providers: dict[str, tuple[str, ...]] = {}
         self.in_words: dict[int, bool] = {}
         try:
             for item in self.inventory.items:
@@ -81,49 +81,38 @@ class ConfigFormatter:
         return FormatContext(self.parse_context.referenced, len(self.inventory.node_names), self.hidden)
 
     def _get_element(self, id_: str) -> Element | None:
+        self._has_looked_up = True
         item = self.inventory.find_resource(id_)
         return item.element if item is not None else None
 
     def _is_expressible(self, item: CibObject) -> bool:
         """Return whether a statement can express an object, reusing the answer for an unchanged primitive."""
-        if item.element.tag == "primitive" and not self.parse_context.referenced and self._finds_provider(item.element):
-            if self._check_primitive(item.element):
-                return True
-        return _can_round_trip(item, self.parse_context)
+        context = self.parse_context
+        if item.element.tag != "primitive" or context.referenced:
+            return _can_round_trip(item, context)
+        type_, answers = _get_answers(item.element)
+        key = self.schema, self._find_providers(type_)
+        if key in answers:
+            return answers[key]
+        self._has_looked_up, message_count = False, len(self.messages)
+        answer = _can_round_trip(item, context)
+        if not self._has_looked_up and len(self.messages) == message_count:
+            answers[key] = answer
+        return answer
 
-    def _finds_provider(self, primitive: Element) -> bool:
-        """Return whether the statement of a primitive names its provider, or the node has the one that it implies."""
-        type_ = _find_bare_type(primitive)
-        if type_ is None:
-            return True
-        if type_ not in self._providers:
-            self._providers[type_] = find_providers(type_)
-        return "heartbeat" in self._providers[type_]
+    def _find_providers(self, bare_type: str | None) -> tuple[str, ...]:
+        if bare_type is None:
+            return ()
+        if bare_type not in self._providers:
+            self._providers[bare_type] = tuple(find_providers(bare_type))
+        return self._providers[bare_type]
 
 
 @cache_by_identity(2000)
-def _find_bare_type(primitive: Element) -> str | None:
-    """Return the type of a primitive if its statement names neither the class nor the provider."""
+def _get_answers(primitive: Element) -> tuple[str | None, dict[object, bool]]:
+    """Return the type of a primitive if its statement leaves the provider to the node, and the known answers."""
     type_ = primitive.get("type") or ""
-    return type_ if format_agent(primitive) == type_ else None
-
-
-@cache
-def _make_primitive_check(schema: CibSchema) -> Callable[[Element], bool]:
-    """Return a cached test of whether a primitive parses back silently, whatever else the configuration has."""
-
-    @cache_by_identity(2000)
-    def check(primitive: Element) -> bool:
-        if any(element.tag == "rule" or element.get("id-ref") is not None for element in primitive.walk()):
-            return False
-        context = ParseContext(schema=schema)
-        try:
-            is_same = _can_round_trip(CibObject(BY_TAG["primitive"], primitive), context)
-        except QuoteError:
-            return False
-        return is_same and not context.messages and not context.referenced
-
-    return check
+    return type_ if format_agent(primitive) == type_ else None, {}
 
 
 def _can_round_trip(item: CibObject, context: ParseContext) -> bool:
