@@ -1,10 +1,10 @@
 """The ``--exercises`` option of ``hasim grade`` and ``hasim class``."""
 
 from hasim.cli.arguments import CommandParser
-from hasim.cli.console import CommandError, ExitStatus, report_read_errors
+from hasim.cli.console import CommandError, ExitStatus, print_error, report_read_errors
 from hasim.course.errors import ExerciseError
 from hasim.course.grading.assignment import GradingOptions
-from hasim.course.grading.exercise_file import load_exercise_file
+from hasim.course.grading.exercise_file import list_unbuilt_changes, load_exercise_file
 
 
 def add_exercises_option(parser: CommandParser) -> None:
@@ -19,7 +19,7 @@ def add_exercises_option(parser: CommandParser) -> None:
 
 
 def check_options(options: GradingOptions) -> None:
-    """Raise CommandError if one of the instructor's lessons cannot be read, or if the assignment is invalid."""
+    """Raise CommandError for an unreadable lesson or an invalid assignment, and warn of a source that is not built."""
     for path in options.exercise_files:
         with report_read_errors(path, ExerciseError):
             load_exercise_file(path)
@@ -27,3 +27,5 @@ def check_options(options: GradingOptions) -> None:
         options.check()
     except (ValueError, ExerciseError) as error:
         raise CommandError(str(error), ExitStatus.USAGE) from error
+    for warning in list_unbuilt_changes(options.exercise_files, options.lang):
+        print_error(warning)

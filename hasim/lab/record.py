@@ -299,6 +299,7 @@ class RecordKeeper:
         if len(text) > MAX_SESSION_CHARACTERS:
             record.large_sessions[key] = compute_digest(text)
         else:
+            record.note_inputs(key, text, self._writer)
             record.sessions[key] = text
         if "\n" in text.strip():  # The inputs follow the header.
             record.ids.setdefault(key, create_id())

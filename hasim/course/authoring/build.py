@@ -29,8 +29,17 @@ from hasim.course.lessons.compiled import (
     read_compiled,
 )
 from hasim.course.lessons.demos import verify_demo
+from hasim.course.lessons.graded_work import (
+    RENAMED_KEY,
+    REUSED_KEY,
+    SOURCE_KEY,
+    WITHDRAWN_KEY,
+    hash_source,
+    list_former_ids,
+    list_present_ids,
+)
 from hasim.course.lessons.notebooks import LANGUAGE_KEY, find_lessons_folder, find_sources_folder
-from hasim.course.lessons.registry import register_activities
+from hasim.course.lessons.registry import list_gradable_ids, register_activities
 from hasim.course.lessons.setup_errors import create_session, find_broken_line, list_causes
 from hasim.host_files import read_text
 from hasim.replay.log.inputs import RunAction
@@ -142,7 +151,28 @@ class LessonBuild(Build):
             stamped = write_stamps(source.text, source.cells, lesson.languages[0])
             if stamped != source.text:
                 files[self.path] = stamped
+        if not is_builtin:
+            self._compiled[SOURCE_KEY] = hash_source(files.get(self.path, source.text))
+            if reused := self._list_reused_earlier():
+                self._compiled[REUSED_KEY] = reused
         return files | super().render(course)
+
+    def _list_reused_earlier(self) -> list[str]:
+        """List the built-in activities that an earlier build had, and that this one lacks."""
+        earlier = {*list_present_ids(self._previous), *list_former_ids(self._previous)}
+        removed = earlier.difference(list_present_ids(self._compiled))
+        return sorted(removed.intersection(list_gradable_ids()))
+
+    def _report_removed_tasks(self, report: Reporter) -> None:
+        """Warn of each graded activity that this build removes without saying what becomes of the work on it."""
+        compiled = self._compiled
+        accounted = {*list_present_ids(compiled), *compiled.get(RENAMED_KEY, ()), *compiled.get(WITHDRAWN_KEY, ())}
+        for name in list_present_ids(self._previous):
+            if name not in accounted:
+                short = json.dumps(name.removeprefix(f"{self.lesson.topics[0]}/"))
+                advice = f'add renamed.{short} = "NEW" or withdrawn = [{short}] to the {{lesson}} block'
+                place = f"{self.path}:{self._source.settings_block.line}"
+                report(f"{place}: warning: {name} is gone; if learners have had it, {advice}")
 
     def _get_notebook_path(self, edition: Edition) -> Path:
         """Return where an edition's notebook is written. Raise SourceError if an unrelated notebook is in the way."""
@@ -155,6 +185,8 @@ class LessonBuild(Build):
     def simulate(self, recorder: Recorder, report: Reporter) -> dict[Path, str]:
         """Verify the activities, demos, and cells that have changed, and return the new checkpoint files."""
         lesson = self.lesson
+        if lesson.folder:
+            self._report_removed_tasks(report)
         files = super().simulate(recorder, report)
         for name, table in lesson.demos.items():
             if self._has_changed(("demos", name), ("lesson", "tools")):

@@ -31,10 +31,12 @@ from hasim.course.authoring.source import (
     select_spans,
 )
 from hasim.course.authoring.stamps import compute_stamp
-from hasim.course.errors import describe_unknown
+from hasim.course.errors import TableError, describe_unknown
 from hasim.course.lessons.compiled import CELL_FUNCTIONS, COMPILED_FORMAT, Edition, Lesson
+from hasim.course.lessons.graded_work import RENAMED_KEY, WITHDRAWN_KEY
 from hasim.course.lessons.registry import expand_id, get_table, list_tables
-from hasim.course.variants import TOOLS, resolve_tools
+from hasim.course.solutions import list_items
+from hasim.course.variants import TOOLS, omit_keys, resolve_tools
 from hasim.simulator.tools.equivalents.verbs import CRM
 
 NAME_PATTERN: Final = re.compile(r"[\w-]+", re.ASCII)
@@ -84,6 +86,7 @@ class LessonSource:
             "lesson": self._compile_settings(),
             "activities": self._activities,
             "demos": dict(self._compile_demos()),
+            **self._compile_former_tasks(),
         }
         with self.settings_block.locate_errors("setup"):
             self.lesson = Lesson.from_compiled(name, self.compiled, folder)
@@ -112,7 +115,7 @@ class LessonSource:
 
     def _compile_settings(self) -> dict[str, Any]:
         """Return the ``lesson`` entry of the compiled file, with a title per language and a setup per tool."""
-        settings = dict(self._settings)
+        settings = omit_keys(self._settings, RENAMED_KEY, WITHDRAWN_KEY)
         setup = settings.pop("setup", None)
         tools = settings["tools"]
         code = "\n".join(self._format_code(block) for block in self._list_blocks("task", "code-cell"))
@@ -125,6 +128,29 @@ class LessonSource:
             # The names in calls such as incident("no-failover").
             "incidents": re.findall(r'\bincident\("([\w-]+)"', code),
         }
+
+    def _compile_former_tasks(self) -> dict[str, Any]:
+        """Return the entries of the compiled file for the graded activities that were renamed or withdrawn."""
+        blocks = [block for block in self._list_blocks(*ACTIVITY_KINDS) if not self.is_step(block)]
+        present = [self.get_activity_id(block) for block in blocks]
+        defined = [name for name in present if name in self._activities]
+        renamed: dict[str, str] = {}
+        withdrawn: list[str] = []
+        with self.settings_block.locate_errors():
+            for old, new in self._settings.get(RENAMED_KEY, {}).items():
+                if self._qualify(old) in present:
+                    raise TableError((RENAMED_KEY, old), f'the lesson still has {old!r}; write renamed.OLD = "NEW"')
+                if self._qualify(new) not in defined:
+                    raise TableError((RENAMED_KEY, old), describe_unknown("graded task", self._qualify(new), defined))
+                renamed[self._qualify(old)] = self._qualify(new)
+            for old in list_items(self._settings.get(WITHDRAWN_KEY, [])):
+                if self._qualify(old) in present:
+                    raise TableError((WITHDRAWN_KEY,), f"the lesson still has {old!r}; delete its block")
+                if self._qualify(old) in renamed:
+                    raise TableError((WITHDRAWN_KEY,), f"{old!r} cannot be both renamed and withdrawn")
+                withdrawn.append(self._qualify(old))
+        entries = {RENAMED_KEY: renamed, WITHDRAWN_KEY: withdrawn}
+        return {key: value for key, value in entries.items() if value}
 
     def _find_title(self, edition: Edition) -> str:
         """Return the first heading of an edition without a prefix such as "Lesson 3: ", or else the lesson's name."""
@@ -158,7 +184,10 @@ class LessonSource:
 
     def get_activity_id(self, block: Block) -> str:
         """Return the full id of the activity that a block defines or refers to."""
-        return block.argument if "/" in block.argument else f"{self._settings['topics'][0]}/{block.argument}"
+        return self._qualify(block.argument)
+
+    def _qualify(self, name: str) -> str:
+        return name if "/" in name else f"{self._settings['topics'][0]}/{name}"
 
     def get_table(self, block: Block, name: str = "") -> Any:
         """Return the table of the activity that a block defines or refers to, or that its code calls by `name`."""

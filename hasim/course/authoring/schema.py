@@ -410,6 +410,8 @@ def describe_lesson() -> Schema:
         "setup": setup | {"then": describe_table(setup["then"]["properties"] | {"exercise": STRING})},
         "clusters": {"type": "object", "additionalProperties": SETUP},
         "pause_seconds": _NUMBER,
+        "renamed": _describe_mapping(STRING),
+        "withdrawn": _allow_list(STRING),
         "is_core": BOOLEAN,
         **dict.fromkeys(("minutes", "prerequisite"), _INTEGER),
     }

@@ -5,11 +5,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import PurePath
 
-from hasim.course.activities.incidents import INCIDENT_PREFIX
 from hasim.course.activities.revisions import list_graded_ids
 from hasim.course.errors import ExerciseError
 from hasim.course.grading.exercise_file import list_exam_ids, load_exercise_file
 from hasim.course.lessons.compiled import load_builtin
+from hasim.course.lessons.graded_work import list_present_ids
 from hasim.course.lessons.selections import build_exam
 from hasim.course.variants import Table
 
@@ -22,7 +22,7 @@ NO_LESSONS = "none"
 class GradingOptions:
     """The exam number, remark language, CPU limit per session, instructor's own lessons, and assigned lessons.
 
-    If `exam` and `lessons` are None, everything but the exam is graded.
+    Unless the assignment `is_named`, everything but the exam is graded.
     """
 
     exam: int | None = None
@@ -30,6 +30,11 @@ class GradingOptions:
     seconds: int = CPU_SECONDS
     exercise_files: tuple[str, ...] = ()
     lessons: tuple[int, ...] | None = None
+
+    @property
+    def is_named(self) -> bool:
+        """Whether an exam, built-in lessons, or the instructor's own say what is graded."""
+        return self.exam is not None or self.lessons is not None or bool(self.exercise_files)
 
     def check(self) -> None:
         """Raise ValueError if the assignment is contradictory or empty, and what `load_own_lessons` raises."""
@@ -50,21 +55,24 @@ class GradingOptions:
         return lessons
 
     def list_own_tasks(self) -> list[str]:
-        """List the graded activities that the instructor's lessons have now, including incidents from the library."""
-        return [name for lesson in self.load_own_lessons() for name in _list_present_ids(lesson)]
+        """List the graded activities that the instructor's lessons have now, including the built-in ones."""
+        return [name for lesson in self.load_own_lessons() for name in list_present_ids(lesson)]
 
     def list_tasks(self) -> list[str]:
         """List the ids of the assigned activities in course order, or none if the assignment is not named."""
         if self.exam is not None:
             names = [*(task.name for task in build_exam(self.exam)), *self.list_own_tasks()]
-        elif self.lessons is not None:
+        else:
             by_number = _list_ids_by_lesson()
-            names = [name for number in self.lessons for name in by_number[number]] + self.list_own_tasks()
+            names = [name for number in self.lessons or () for name in by_number[number]] + self.list_own_tasks()
             exam_ids = list_exam_ids(self.load_own_lessons())
             names = [name for name in names if name not in exam_ids]
-        else:
-            names = []
         return list(dict.fromkeys(names))
+
+    def list_builtin_lessons(self) -> list[Table]:
+        """List the assigned lessons of the course, as they are compiled."""
+        prefixes = tuple(f"{number:02}-" for number in self.lessons or ())
+        return [lesson for name, lesson in load_builtin().items() if name.startswith(prefixes)]
 
     def format_title(self) -> str:
         """Return a name for the assignment, such as "hasim lessons 1-4,7". It is the same in every language."""
@@ -107,14 +115,9 @@ def _list_ids_by_lesson() -> dict[int, list[str]]:
     by_number = {}
     for name, lesson in load_builtin().items():
         number, _, _ = name.partition("-")
-        if number.isdigit() and (ids := [each for each in _list_present_ids(lesson) if each not in exam_ids]):
+        if number.isdigit() and (ids := [each for each in list_present_ids(lesson) if each not in exam_ids]):
             by_number[int(number)] = ids
     return by_number
-
-
-def _list_present_ids(lesson: Table) -> list[str]:
-    own = [name for name in list_graded_ids(lesson) if name in lesson["activities"]]
-    return own + [INCIDENT_PREFIX + name for name in lesson["lesson"].get("incidents", ())]
 
 
 def _format_ranges(numbers: Iterable[int]) -> str:

@@ -1,7 +1,7 @@
 """Grade a saved session by replaying it. Results stored in the file are not trusted."""
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum, auto
 from itertools import islice
@@ -14,9 +14,11 @@ from hasim.course.activities.task import Task
 from hasim.course.errors import ExerciseError
 from hasim.course.exercise import ExerciseResult, ExerciseSetup
 from hasim.course.grading.exercise_file import load_exercise_file
+from hasim.course.grading.purposes import describe_purpose
+from hasim.course.lessons.graded_work import continue_revisions, get_present_id
 from hasim.course.lessons.registry import PRACTICE_EXAM, find_revisions
 from hasim.course.questions.quiz import Question
-from hasim.course.variants import Table
+from hasim.course.variants import TOOLS, Table
 from hasim.i18n import translate
 from hasim.i18n.display import truncate
 from hasim.replay.files.autosave_journal import (
@@ -79,7 +81,7 @@ class SessionGrade:
     learner : str
         The learner's name.
     exercise : str
-        The exercise id from the session header, or ``""``.
+        The exercise id from the session header, or ``""``. If you have renamed the exercise, it is the present id.
     done : bool
         Whether the exercise is solved.
     goals_met, goals : int
@@ -125,6 +127,10 @@ class SessionGrade:
         The variant of the task. None in the exam and if the task has no variants.
     actions : tuple of str
         The learner's commands, written files, and faults. Long ones are shortened.
+    purposes : tuple of str
+        What each of the `actions` does, in words that are the same for crmsh and pcs, or ``""``.
+    sample_actions : tuple of str
+        The `actions` that the sample solution has too, for either tool.
     version : str
         The version of hasim that saved the session, or ``""`` if it is unknown.
     revision : str
@@ -171,6 +177,8 @@ class SessionGrade:
     revision_remark: str = ""
     is_other_exam: bool = False
     is_practice_exam: bool = False
+    purposes: tuple[str, ...] = ()
+    sample_actions: tuple[str, ...] = ()
 
     @property
     def is_attempt(self) -> bool:
@@ -234,15 +242,20 @@ def grade_session(
     >>> grade.points, grade.misconception
     (50, 'cleanup-moves-back')
     """
-    grade = SessionGrade(learner)
     lesson = load_exercise_file(exercises) if exercises else {}
+    grade = _grade_text(SessionGrade(learner), text, lesson, exam, lang)
+    return replace(grade, exercise=get_present_id(lesson, grade.exercise))
+
+
+def _grade_text(grade: SessionGrade, text: str, lesson: Table, exam: int | None, lang: str) -> SessionGrade:
+    """Grade a session file under the id that it names, on which its variant depends."""
     if text.count("\n") > MAX_INPUTS:
         return mark_ungraded(grade, translate("grade.too-many-steps", lang, count=MAX_INPUTS))
     try:
         text = drop_partial_line(text)
         grade = _identify_attempt(grade, text)
         revisions = read_revisions(lesson, grade.exercise) or find_revisions(grade.exercise)
-        if revisions:
+        if revisions := continue_revisions(lesson, grade.exercise, revisions):
             return _grade_attempt(grade, text, revisions, exam, lang)
         problem = translate("grade.unknown" if grade.exercise else "grade.no-exercise", lang)
     except SessionError as error:
@@ -455,10 +468,9 @@ def _evaluate_session(grade: SessionGrade, exercise: Activity, session: Session,
     if not result.done and session.history:
         grade = replace(grade, points=_compute_partial_points(exercise, session, result, grade.max_points))
     return replace(
-        grade,
+        _add_actions(grade, exercise, session),
         unmet_goals=tuple((number, text) for number, (text, met) in enumerate(result.goals, 1) if not met),
         untested_goals=result.untested,
-        actions=tuple(islice(_describe_actions(session.history), MAX_ACTIONS)),
     )
 
 
@@ -493,16 +505,35 @@ def _compute_partial_points(task: Task, session: Session, result: ExerciseResult
     return hundredths / 100 if has_fraction else hundredths // 100
 
 
-def _describe_actions(steps: Iterable[Step]) -> Iterator[str]:
-    """Yield a short line for each input, except for waiting and settling."""
-    for step in steps:
+def _add_actions(grade: SessionGrade, task: Task, session: Session) -> SessionGrade:
+    """Return a copy of `grade` with the inputs of a session, except for waiting and settling."""
+    solutions = [task.list_solution(tools, session.nodes) for tools in TOOLS]
+    sample_lines = {entry.get("run") for solution in solutions for entry in solution}
+    actions, purposes, sample_actions = [], [], []
+    for before, step in islice(_list_acting_steps(session), MAX_ACTIONS):
         action = step.input.action
-        match action:
-            case WaitAction() | SettleAction():
-                continue
-            case RunAction(node, line, typed):
-                words = [f"{node}#", line, *(typed or ())]
-            case _:
-                words = list(SessionInput(action).to_json().values())
-        text = " ".join(map(str, words))
-        yield shorten(" ".join(text.split()), MAX_ACTION_CHARACTERS)
+        actions.append(_describe_action(step))
+        purposes.append(shorten(describe_purpose(before, step), MAX_ACTION_CHARACTERS))
+        if isinstance(action, RunAction) and action.line in sample_lines:
+            sample_actions.append(actions[-1])
+    return replace(grade, actions=tuple(actions), purposes=tuple(purposes), sample_actions=tuple(sample_actions))
+
+
+def _list_acting_steps(session: Session) -> Iterator[tuple[World, Step]]:
+    """Yield each step that does more than let time pass, with the state before it."""
+    before = session.replay.initial_world
+    for step in session.history:
+        if not isinstance(step.input.action, WaitAction | SettleAction):
+            yield before, step
+        before = step.world
+
+
+def _describe_action(step: Step) -> str:
+    """Return a short line for an input."""
+    match step.input.action:
+        case RunAction(node, line, typed):
+            words = [f"{node}#", line, *(typed or ())]
+        case action:
+            words = list(SessionInput(action).to_json().values())
+    text = " ".join(map(str, words))
+    return shorten(" ".join(text.split()), MAX_ACTION_CHARACTERS)

@@ -1,6 +1,7 @@
 """Find the compiled form of an instructor's lesson, and the definitions of the activities to grade."""
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from functools import cache
 from os import PathLike
 from pathlib import Path
@@ -8,8 +9,11 @@ from pathlib import Path
 from hasim.course.activities.revisions import list_graded_ids, read_revisions
 from hasim.course.errors import ExerciseError
 from hasim.course.lessons.compiled import COMPILED_SUFFIX, STUDENT_COPY_KEY, Lesson, list_own_lessons, read_compiled
+from hasim.course.lessons.graded_work import SOURCE_KEY, hash_source
 from hasim.course.lessons.registry import find_revisions, list_gradable_ids
 from hasim.course.variants import Table
+from hasim.host_files import read_text
+from hasim.i18n import translate
 
 
 def find_compiled_file(path: str | PathLike[str]) -> Path:
@@ -30,6 +34,24 @@ def load_exercise_file(path: str | PathLike[str]) -> Table:
     if compiled.get(STUDENT_COPY_KEY):
         raise ExerciseError("this is a student copy; grade with the lesson from which you built it")
     return compiled
+
+
+def list_unbuilt_changes(paths: Iterable[str], lang: str) -> list[str]:
+    """Return a warning for each lesson whose source has changed since its last build."""
+    warnings = []
+    for compiled_file in map(find_compiled_file, paths):
+        source = compiled_file.with_name(compiled_file.name.removesuffix(COMPILED_SUFFIX) + ".md")
+        with suppress(OSError):  # Grading does not need the source.
+            if _has_changed(source, compiled_file):
+                warnings.append(translate("grade.not-built", lang, source=source))
+    return warnings
+
+
+def _has_changed(source: Path, compiled_file: Path) -> bool:
+    # Copying a folder changes the times, so they decide only for a build that has no digest.
+    if digest := read_compiled(compiled_file).get(SOURCE_KEY):
+        return bool(digest != hash_source(read_text(str(source))))
+    return source.stat().st_mtime > compiled_file.stat().st_mtime
 
 
 def find_newest_table(own_lessons: Sequence[Table], name: str) -> Table:

@@ -9,7 +9,7 @@ from statistics import fmean
 from unicodedata import category, normalize
 
 from hasim.course.grading.autograde import GradeStatus, SessionGrade
-from hasim.course.grading.similarity import SimilarPair, find_similar_work
+from hasim.course.grading.similarity import CommonStart, SimilarPair, find_similar_work
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.progress import Progress
 from hasim.course.lessons.selections import AFTER, BEFORE, build_test, list_test_ids
@@ -27,8 +27,8 @@ class LearnerGrades:
     `has_unread_work` says that a file could not be read, or may be another learner's.
     `notices` repeats the remarks on files that were not counted or may be someone else's, with all of their names.
     `has_omitted_exam` says that there is work on the exam, which was not to be graded. `other_work` has the ids of
-    the other exercises that were left out because they are not assigned. `work_ids` and `group` are those of the
-    `LearnerSubmission`.
+    the other exercises that were left out because they are not assigned. `work_ids` has what the work on each
+    task has from the same notebook as another learner's. `group` is that of the `LearnerSubmission`.
     """
 
     name: str
@@ -40,7 +40,7 @@ class LearnerGrades:
     notices: tuple[str, ...] = ()
     has_omitted_exam: bool = False
     other_work: Collection[str] = ()
-    work_ids: Collection[tuple[str, str]] = ()
+    work_ids: Collection[tuple[str, CommonStart]] = ()
     group: str = ""
 
 

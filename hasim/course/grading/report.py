@@ -11,9 +11,8 @@ from statistics import mode
 from typing import TYPE_CHECKING
 
 from hasim.course.activities.factory import get_max_points
-from hasim.course.activities.revisions import list_graded_ids
 from hasim.course.grading.assignment import GradingOptions, check_lessons, parse_lessons
-from hasim.course.grading.exercise_file import find_newest_table, list_exam_ids
+from hasim.course.grading.exercise_file import find_newest_table, list_exam_ids, list_unbuilt_changes
 from hasim.course.grading.feedback_pages import create_attempt_context
 from hasim.course.grading.gradebook import (
     LearnerGrades,
@@ -61,14 +60,10 @@ class ClassReport:
     def __init__(self, learners: Sequence[LearnerGrades], options: GradingOptions) -> None:
         own_lessons = options.load_own_lessons()
         names = options.list_tasks()
-        if not names:
-            # By default, report all of the instructor's present activities, and the others that anyone has attempted.
+        if not options.is_named:
             attempted = {grade.exercise for learner in learners for grade in learner.grades if grade.is_attempt}
-            own_ids = [name for lesson in own_lessons for name in list_graded_ids(lesson)]
-            names = [name for name in list_gradable_ids() if name in attempted] + options.list_own_tasks()
-            names += [name for name in own_ids if name in attempted]
-            exam_ids = list_exam_ids(own_lessons)
-            names = [name for name in names if name not in exam_ids]
+            homework = attempted.difference(list_exam_ids([]))
+            names = [name for name in list_gradable_ids() if name in homework]
         self.tasks = list(dict.fromkeys(names))
         self._tables = {task: find_newest_table(own_lessons, task) for task in self.tasks}
         self.max_points = {task: get_max_points(table) for task, table in self._tables.items()}
@@ -304,7 +299,8 @@ def grade_submissions(
     lessons : str or iterable of int, optional
         The assigned lessons, such as ``"1-4,7"`` or ``[1, 2]``. Other work is left out.
     exercises : str or pathlib.Path, or an iterable of them, optional
-        Your own built lessons, as their ``.md`` or ``.lesson.json`` files.
+        Your own built lessons, as their ``.md`` or ``.lesson.json`` files. Built-in lessons are then graded only
+        if `lessons` names them.
     exam : int, optional
         Grade the exam with this number instead of the built-in exercises. By default, the exam is left out.
     lang : {"en", "ja"}, default "en"
@@ -328,7 +324,7 @@ def grade_submissions(
     -----
     UserWarning
         For each learner whose points are incomplete because work could not be graded, for files that were not
-        counted or may belong to different learners, and if work was left out.
+        counted or may belong to different learners, if work was left out, and if a source has changed since its build.
 
     Examples
     --------
@@ -358,6 +354,7 @@ def grade_submissions(
     messages = [table.describe(lang)] if table and table.legacy_encoding else []
     for message in (
         *messages,
+        *list_unbuilt_changes(options.exercise_files, lang),
         *found.list_notices(lang),
         *list_notices(learners, lang),
         *list_warnings(learners, lang),

@@ -2,7 +2,7 @@
 
 import os
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from hashlib import sha256
@@ -14,7 +14,10 @@ from hasim.course.grading.autograde import MAX_REMARK_CHARACTERS, GradeStatus, S
 from hasim.course.grading.autosaves import NOTEBOOK_SUFFIX
 from hasim.course.grading.exercise_file import list_exam_ids, list_lessons_beside
 from hasim.course.grading.file_names import LESSONS_FOLDER
+from hasim.course.grading.former_tasks import FormerTasks
 from hasim.course.grading.gradebook import LearnerGrades, is_in_total, list_slips
+from hasim.course.grading.shared_work import find_shared_work
+from hasim.course.grading.similarity import CommonStart
 from hasim.course.grading.submitted_files import LearnerSubmission, SubmittedSession, get_file_kind, read_exercise_name
 from hasim.course.grading.workers import WorkerPool, create_aborted_grade
 from hasim.course.learner.spaced_repetition import LOG_FILE
@@ -108,27 +111,50 @@ def grade_class(
     ``progress(done, total)`` is called after each learner.
     """
     own_lessons = list_lessons_beside(options.exercise_files)
-    tasks = options.list_tasks()
+    former = FormerTasks(options)
+    tasks = [*options.list_tasks(), *former.renamed]
     exam_ids = list_exam_ids(options.load_own_lessons())
     is_exam = options.exam is not None
-    if tasks:
+    if options.is_named:
         missing_key = "grade.no-exam" if is_exam else "grade.no-assigned"
         assigned = [_remove_other_work(submission, tasks, is_exam=is_exam) for submission in submissions]
     else:
         missing_key = "grade.no-homework"
         assigned = [_remove_exam(submission, exam_ids) for submission in submissions]
-    results = SessionGrader(options).grade_all(assigned, tasks, progress)
+    grader = SessionGrader(options)
+    results = grader.grade_all(assigned, tasks, progress)
+    common_starts = _grade_shared_work(grader, assigned, tasks)
     learners = []
-    for whole, submission, graded in zip(submissions, assigned, results, strict=True):
-        learner = _collect_grades(submission, graded, own_lessons, options.lang)
+    for whole, submission, graded, starts in zip(submissions, assigned, results, common_starts, strict=True):
+        missing = former.grade_missing(whole.sessions)
+        learner = _collect_grades(submission, graded | missing, own_lessons, options.lang)
+        withdrawn = former.list_withdrawn(whole.sessions)
+        remarks = [translate("grade.withdrawn", options.lang, exercise=name) for name in withdrawn]
+        learner = replace(learner, remarks=(*learner.remarks, *remarks), work_ids=starts)
         learner = _account_for_missing_work(learner, whole, missing_key, options.lang)
         omitted = set() if is_exam else _list_exercises(whole.sessions) - _list_exercises(submission.sessions)
-        other_work = {shorten(name) for name in omitted.difference(exam_ids)}
+        other_work = {shorten(name) for name in omitted.difference(exam_ids, _list_exercises(missing))}
         learners.append(replace(learner, has_omitted_exam=not omitted.isdisjoint(exam_ids), other_work=other_work))
     return learners
 
 
-def _list_exercises(sessions: Sequence[SubmittedSession]) -> set[str]:
+def _grade_shared_work(
+    grader: SessionGrader, submissions: Sequence[LearnerSubmission], tasks: Collection[str]
+) -> list[set[tuple[str, CommonStart]]]:
+    """Return what each learner's work has from the same notebook as another's, with its task."""
+    shared = find_shared_work(submissions)
+    texts = list({work.text for works in shared for work in works})
+    results = grader.grade_all([LearnerSubmission("", sessions=[SubmittedSession("", text)]) for text in texts], tasks)
+    grades = {session.text: grade for result in results for session, grade in result.items()}
+    starts: list[set[tuple[str, CommonStart]]] = [set() for _ in submissions]
+    for own, works in zip(starts, shared, strict=True):
+        for work in works:
+            if grade := grades.get(work.text):
+                own.add((grade.exercise, CommonStart(work.origin, grade.actions, earns_points=grade.points > 0)))
+    return starts
+
+
+def _list_exercises(sessions: Iterable[SubmittedSession]) -> set[str]:
     return {name for session in sessions if (name := read_exercise_name(session.text))}
 
 
@@ -140,7 +166,7 @@ def _remove_exam(submission: LearnerSubmission, exam_ids: Collection[str]) -> Le
 
 def _remove_other_work(submission: LearnerSubmission, tasks: Collection[str], *, is_exam: bool) -> LearnerSubmission:
     """Return a submission with only the `tasks`. One that lacks them keeps its unused files, so they are named."""
-    sessions = [session for session in submission.sessions if _should_grade(read_exercise_name(session.text), tasks)]
+    sessions = [session for session in submission.sessions if read_exercise_name(session.text) in (None, *tasks)]
     # A download also has the lesson that was open, even without work.
     lessons = submission.used_notebooks | {name + NOTEBOOK_SUFFIX for name in load_builtin()}
     unused = [name for name in submission.unused if name not in lessons or not sessions]
@@ -175,7 +201,7 @@ def _collect_grades(
     notices = tuple(translate(key, lang, files=", ".join(names)) for key, names in files_by_message.items())
     notices += tuple(grade.remark for grade in list_slips(grades))
     learner = LearnerGrades(name, grades, _limit_remarks(remarks, lang), predictions, bool(problems), started, notices)
-    return replace(learner, work_ids=frozenset(submission.work_ids), group=submission.group)
+    return replace(learner, group=submission.group)
 
 
 def _account_for_missing_work(learner: LearnerGrades, whole: LearnerSubmission, key: str, lang: str) -> LearnerGrades:
@@ -202,8 +228,7 @@ def _find_rival_sources(submission: LearnerSubmission) -> set[str]:
     attempts: dict[str, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for session in submission.sessions:
         text = session.text.strip()
-        has_work = "\n" in text or 'answer"' in text  # Inputs follow the header, and an answer is in it.
-        if has_work and (exercise := read_exercise_name(text)):
+        if session.has_work and (exercise := read_exercise_name(text)):
             attempts[exercise][session.source].add(text)
     rivals = set()
     for by_source in attempts.values():

@@ -9,7 +9,7 @@ import json
 import os
 import re
 import stat
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from io import BytesIO
 from pathlib import Path, PurePath, PureWindowsPath
@@ -59,6 +59,22 @@ class SubmittedSession:
     modified: float = 0.0
     source: str = ""
 
+    @property
+    def has_work(self) -> bool:
+        """Whether there are inputs, which follow the header, or an answer, which is in it."""
+        return "\n" in self.text.strip() or 'answer"' in self.text
+
+
+@dataclass(frozen=True, slots=True)
+class IdentifiedWork:
+    """A session file with its entries of `NotebookRecord.ids` and `starts`. A checked attempt `is_frozen`."""
+
+    exercise: str
+    id: str
+    text: str
+    starts: Mapping[str, int]
+    is_frozen: bool
+
 
 @dataclass(frozen=True, slots=True)
 class SubmittedAnswer:
@@ -80,8 +96,8 @@ class LearnerSubmission:
     `files` are the real files that were read, and `unused` names the submitted files that hold no exercises. `sources`
     has the names of the files and folders that were assigned to the learner without a roster. `is_workspace` is true
     for a learner's own lesson folder, which has unopened lessons.
-    `used_notebooks` names the notebooks that hold any work, graded or not. `work_ids` has the exercise and the random
-    ID of each session that has one. The learners of a `group` hand in the same files.
+    `used_notebooks` names the notebooks that hold any work, graded or not. `identified` has the sessions of exercises
+    that have a random ID. The learners of a `group` hand in the same files.
     """
 
     learner: str
@@ -94,7 +110,7 @@ class LearnerSubmission:
     sources: set[str] = field(default_factory=set, compare=False)
     is_workspace: bool = False
     used_notebooks: set[str] = field(default_factory=set, compare=False)
-    work_ids: set[tuple[str, str]] = field(default_factory=set, compare=False)
+    identified: list[IdentifiedWork] = field(default_factory=list, compare=False)
     group: str = ""
 
     @property
@@ -111,7 +127,7 @@ class LearnerSubmission:
         self.done_keys |= other.done_keys
         self.sources |= other.sources
         self.used_notebooks |= other.used_notebooks
-        self.work_ids |= other.work_ids
+        self.identified += other.identified
         self.is_workspace |= other.is_workspace
         self.predictions = other.predictions | self.predictions
 
@@ -192,9 +208,7 @@ class SubmissionReader:
             work = file.work
             self._add_sessions(file.path, [*work.attempts.values(), *work.sessions.values()], file.modified)
             self._add_predictions(work)
-            for key, work_id in list(work.ids.items())[:MAX_FILES]:
-                if exercise := read_exercise_name(work.attempts.get(key) or work.sessions.get(key, "")):
-                    self.submission.work_ids.add((exercise, work_id))
+            self._add_ids(work)
             if file.kind == NOTEBOOK_SUFFIX and not work.is_empty:
                 self.submission.used_notebooks.add(file.path.name)
             # These keys mark the lesson cards that the learner has finished.
@@ -319,6 +333,17 @@ class SubmissionReader:
             self.report("", "grade.too-many-files", count=MAX_FILES)
         if HIDDEN_FOLDER not in path.parts and all(read_exercise_name(text) == "" for text in texts):
             self.submission.unused.append(name)
+
+    def _add_ids(self, record: NotebookRecord) -> None:
+        """Add the sessions of a record that have a random ID, up to a limit. Each ID counts once."""
+        room = MAX_FILES - len(self.submission.identified)
+        keys = {work_id: key for key, work_id in record.ids.items()}
+        for work_id, key in list(keys.items())[: max(room, 0)]:
+            text = record.attempts.get(key) or record.sessions.get(key, "")
+            if exercise := read_exercise_name(text):
+                starts = record.starts.get(key, {})
+                work = IdentifiedWork(exercise, work_id, text, starts, is_frozen=key in record.attempts)
+                self.submission.identified.append(work)
 
     def _add_predictions(self, record: NotebookRecord) -> None:
         """Add the well-formed predictions of a record, up to a limit. An existing one is not replaced."""

@@ -25,6 +25,7 @@ from hasim.course.grading.assignment import GradingOptions
 from hasim.course.grading.autograde import GradeStatus, SessionGrade, grade_session, mark_ungraded, preload_activity
 from hasim.course.grading.exercise_file import find_newest_table
 from hasim.course.grading.submitted_files import read_exercise_name
+from hasim.course.lessons.graded_work import RENAMED_KEY
 from hasim.course.lessons.registry import PRACTICE_EXAM
 from hasim.course.variants import Table
 from hasim.i18n import translate
@@ -114,6 +115,7 @@ def _parse_grade(output: bytes) -> SessionGrade:
     unmet_goals = tuple((number, text) for number, text in grade.unmet_goals)
     actions = tuple(grade.actions)
     advice = tuple(grade.advice)
+    grade = replace(grade, purposes=tuple(grade.purposes), sample_actions=tuple(grade.sample_actions))
     return replace(grade, status=GradeStatus(grade.status), unmet_goals=unmet_goals, actions=actions, advice=advice)
 
 
@@ -127,7 +129,7 @@ def serve(options_json: str) -> None:
     files = {
         name: path
         for path, lesson in zip(options.exercise_files, own_lessons, strict=True)
-        for name in list_graded_ids(lesson)
+        for name in (*list_graded_ids(lesson), *lesson.get(RENAMED_KEY, ()))
     }
     seen: set[str] = set()
     preloaded_count = 0

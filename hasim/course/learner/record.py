@@ -7,6 +7,7 @@ from hashlib import sha256
 from typing import Any, Final, NotRequired, TypedDict
 
 from hasim.course.learner.screen import Screen, parse_screen
+from hasim.replay.log.inputs import CHECKSUM_KEY
 
 METADATA_KEY: Final = "hasim_record"
 """The key of the record in the notebook's metadata."""
@@ -21,6 +22,7 @@ DONE_PREFIX: Final = "done:"
 RECORD_VERSION: Final = 1
 MAX_SESSION_CHARACTERS: Final = 2_000_000
 """Larger sessions are kept only in their autosave files, because the notebook is saved after every input."""
+_CHECKSUM: Final = re.compile(rf', ?"{CHECKSUM_KEY}": ?"[^"]*"')
 
 
 class RecordData(TypedDict):
@@ -36,6 +38,7 @@ class RecordData(TypedDict):
     changed_at: NotRequired[int]
     screen: NotRequired[Screen]
     ids: NotRequired[dict[str, str]]
+    starts: NotRequired[dict[str, dict[str, int]]]
 
 
 @dataclass(slots=True)
@@ -61,6 +64,9 @@ class NotebookRecord:
     ids : dict of str to str
         The random ID that each attempt gets, and each session with its first input, by which a copy is recognized.
         One for the whole record would join all learners whose handout has a single input. Older records have none.
+    starts : dict of str to dict
+        For each session with an ID, the number of inputs that precede those of each kernel. It tells the inputs
+        that came with a copy from those that were added to it. Older records have none.
     """
 
     sessions: dict[str, str] = field(default_factory=dict)
@@ -71,6 +77,7 @@ class NotebookRecord:
     changed_at: int = field(default=0, compare=False)
     screen: Screen = field(default_factory=parse_screen, compare=False)
     ids: dict[str, str] = field(default_factory=dict, compare=False)
+    starts: dict[str, dict[str, int]] = field(default_factory=dict, compare=False)
 
     @property
     def is_empty(self) -> bool:
@@ -91,7 +98,12 @@ class NotebookRecord:
             return {key: text for key, text in read_section(name).items() if isinstance(text, str)}
 
         entries = read_files("sessions"), read_files("attempts"), read_section("answers"), read_files("large_sessions")
-        return cls(*entries, screen=parse_screen(data.get("screen")), ids=read_files("ids"))
+        starts = {
+            key: {writer: count for writer, count in counts.items() if type(count) is int and count >= 0}
+            for key, counts in read_section("starts").items()
+            if isinstance(counts, dict)
+        }
+        return cls(*entries, screen=parse_screen(data.get("screen")), ids=read_files("ids"), starts=starts)
 
     @classmethod
     def from_notebook(cls, notebook: Any) -> NotebookRecord:
@@ -133,7 +145,19 @@ class NotebookRecord:
             data["screen"] = self.screen
         if ids := {key: value for key, value in self.ids.items() if key in self.sessions or key in self.attempts}:
             data["ids"] = ids
+        if starts := {key: dict(counts) for key, counts in self.starts.items() if key in ids}:
+            data["starts"] = starts
         return data
+
+    def note_inputs(self, key: str, text: str, writer: str) -> None:
+        """Note where the inputs of the kernel `writer` start, before `text` replaces a session."""
+        kept = count_common_inputs(self.sessions.get(key, ""), text)
+        count = len(list_input_lines(text))
+        # A kernel whose inputs have all been undone has no part in the session.
+        starts = {other: start for other, start in self.starts.get(key, {}).items() if start < kept}
+        if count > kept:
+            starts.setdefault(writer, kept)
+        self.starts[key] = starts
 
     def compute_checksum(self) -> str:
         """Return a digest of the entries and the version, which does not depend on the order of their keys."""
@@ -147,6 +171,7 @@ class NotebookRecord:
             (self.attempts, other.attempts),
             (self.answers, other.answers),
             (self.ids, other.ids),
+            (self.starts, other.starts),
         ):
             for key, value in added.items():
                 own.setdefault(key, value)
@@ -157,7 +182,23 @@ class NotebookRecord:
         def keep(section: dict[str, Any]) -> dict[str, Any]:
             return {key: value for key, value in section.items() if key.startswith(prefixes)}
 
-        return NotebookRecord(keep(self.sessions), keep(self.attempts), keep(self.answers), ids=keep(self.ids))
+        entries = keep(self.sessions), keep(self.attempts), keep(self.answers)
+        return NotebookRecord(*entries, ids=keep(self.ids), starts=keep(self.starts))
+
+
+def list_input_lines(text: str) -> list[str]:
+    """Return the lines of a session file that follow its header."""
+    return text.strip().split("\n")[1:]
+
+
+def count_common_inputs(text: str, other: str) -> int:
+    """Count the inputs with which two session files begin. Another version of hasim writes other checksums."""
+    count = 0
+    for line, other_line in zip(list_input_lines(text), list_input_lines(other), strict=False):
+        if line != other_line and _CHECKSUM.sub("", line) != _CHECKSUM.sub("", other_line):
+            break
+        count += 1
+    return count
 
 
 def find_record_data(notebook: object) -> object:
