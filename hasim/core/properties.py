@@ -30,6 +30,10 @@ OLDER_NAMES: Final = {newer: older for older, newer in NEWER_NAMES.items()}
 DC_BUILDS: Final = {Dialect.V1_1: "f14e36f", Dialect.V2_1: "2.1.5-a3f44794f94", Dialect.V3_0: "3.0.2"}
 """How ``dc-version`` ends in each simulated release."""
 _OLDER_BUILDS: Final = tuple(build for dialect, build in DC_BUILDS.items() if not dialect.accepts_fencing_enabled)
+NOT_IN_1_1: Final = ("priority-fencing-delay", "shutdown-lock", "shutdown-lock-limit")
+"""The properties that Pacemaker 2.0.4 added."""
+_MARKED_ID: Final = f"{BOOTSTRAP}-dc-version-newer"
+"""The ID of ``dc-version`` after `mark_newer_features`."""
 
 DEFAULTS: Final = {
     "batch-limit": "0",
@@ -79,7 +83,34 @@ def read_properties(cib: Cib, context: RuleContext | None = None) -> dict[str, s
     values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     if not has_older_dc(values):
         return values
-    return {name: value for name, value in values.items() if spell_older(name, value) == (name, value)}
+    unknown = list_unknown_properties(cib, values)
+    known = {name: value for name, value in values.items() if name not in unknown}
+    return {name: value for name, value in known.items() if spell_older(name, value) == (name, value)}
+
+
+def list_unknown_properties(cib: Cib, values: Mapping[str, str]) -> tuple[str, ...]:
+    """Return the properties that are newer than the DC's release, and have no older name."""
+    is_1_1 = values.get("dc-version", "").endswith(DC_BUILDS[Dialect.V1_1])
+    return NOT_IN_1_1 if is_1_1 and not has_newer_features(cib) else ()
+
+
+def mark_newer_features(cib: Cib) -> Cib:
+    """Return a CIB in which `NOT_IN_1_1` and ``clone-node-max`` act as in Pacemaker 3.0, whatever the DC's release.
+
+    The scheduler reads nothing but the CIB, so the mark is in it, and only if it matters.
+    """
+    pairs = {element.get("name"): element for element in cib.configuration.walk() if element.tag == "nvpair"}
+    version = pairs.get("dc-version")
+    if version is None or not (version.get("value") or "").endswith(_OLDER_BUILDS):
+        return cib
+    if pairs.keys().isdisjoint(("clone-node-max", *NOT_IN_1_1)) or has_newer_features(cib):
+        return cib
+    return cib.edit(version, version.with_attributes({"id": _MARKED_ID}))
+
+
+def has_newer_features(cib: Cib) -> bool:
+    """Return whether a CIB is a result of `mark_newer_features`."""
+    return any(element.id == _MARKED_ID for element in cib.crm_config.walk())
 
 
 def has_older_dc(values: Mapping[str, str]) -> bool:

@@ -7,7 +7,7 @@ from typing import Any
 from hasim._version import __version__
 from hasim.core.cib import Cib
 from hasim.course.solutions import parse_script
-from hasim.replay.editions import RULES_EDITION, RULES_KEY
+from hasim.replay.editions import RULES_EDITION, RULES_KEY, copy_simulator
 from hasim.replay.files.autosave_journal import REVISION_KEY, VERSION_KEY, has_same_start
 from hasim.replay.files.masking import mask_header
 from hasim.replay.log.inputs import FORMAT_VERSION
@@ -120,10 +120,9 @@ class ExerciseSetup:
 
         The initial worlds are compared rather than the headers, which a learner can edit.
         """
-        return any(
-            session.replay.initial_world == each.create_session().replay.initial_world
-            for each in (self, *self.alternatives)
-        )
+        headers = (copy_simulator(each._build_header(), session.replay.header) for each in (self, *self.alternatives))
+        worlds = (Session._from_header(header).replay.initial_world for header in headers)
+        return session.replay.initial_world in worlds
 
 
 @dataclass(frozen=True, slots=True)

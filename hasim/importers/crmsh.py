@@ -21,6 +21,8 @@ BUILTIN_ATTRIBUTE: Final = re.compile(r"#[\w.-]+")
 """Matches the name of a built-in node attribute, which Pacemaker evaluates itself."""
 DEFAULT_NODES: Final = ("node1", "node2")
 MAX_ERRORS: Final = 3
+_COMMAND_WORDS: Final = (*KEYWORDS, "crm", "commit", "verify", "show", "up", "end", "exit", "quit", "bye", "EOF")
+"""The words that begin a line, unless a backslash has joined it to the previous one."""
 UNKNOWN_AGENT_MESSAGE: Final = "got no meta-data, does this RA exist?"
 """The error that crm prints for an agent that is not installed. It is ignored because a stub replaces the agent."""
 
@@ -39,7 +41,22 @@ def parse_statements(text: str) -> tuple[Cib, tuple[str, ...]]:
             f"{message.line}: {message.text}" if message.line else message.text for message in errors[:MAX_ERRORS]
         )
         raise ConfigImportError("crm", error=mask_text(details) or "?")
+    if word := _find_stray_word(draft.cib):
+        raise ConfigImportError("stray-word", word=word)
     return add_guessed_nodes(_fix_nvpair_ids(draft.cib))
+
+
+def _find_stray_word(cib: Cib) -> str:
+    """Return a word that was read as a setting without a value, but cannot be meant as one, or ""."""
+    settings = (cib.crm_config, cib.rsc_defaults, cib.op_defaults)
+    for section in cib.configuration.children:
+        for pair in section.walk():
+            name = pair.get("name")
+            if pair.tag != "nvpair" or not name or pair.get("value") is not None or pair.get("id-ref"):
+                continue
+            if section in settings or name in _COMMAND_WORDS:
+                return name
+    return ""
 
 
 def expand_topology(cib: Cib, text: str) -> Cib:

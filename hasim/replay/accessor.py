@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from hasim.core.durations import Duration
+from hasim.replay.editions import copy_simulator
 from hasim.replay.files.autosave_journal import ReplacedSession, has_same_start
 from hasim.replay.log.inputs import CLOCK_KEY, JOINED_KEY, format_session_file, parse_input
 from hasim.replay.log.steps import Step, count_initial, merge_ticks
@@ -264,6 +265,7 @@ class ReplayAccessor:
         session = self._session
         if not has_same_start(self.header, checkpoint._state.header):
             raise ValueError("checkpoint has another initial state; create it with fork()")
+        session._state.header = copy_simulator(self.header, checkpoint._state.header)
         session._state.steps = list(checkpoint.history)
         session._state.undone = []
         session._state.discard_adoption()

@@ -9,10 +9,10 @@ from dataclasses import replace
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Self
 
-from hasim._version import __version__
 from hasim.core.durations import read_seconds
 from hasim.core.errors import SessionError
 from hasim.i18n import translate
+from hasim.replay.editions import format_checksum, parse_checksum
 from hasim.replay.log.board_actions import resolve_input
 from hasim.replay.log.fault_arguments import check_crash_loop
 from hasim.replay.log.inputs import MAX_WAIT_SECONDS, InputAction, SessionInput, parse_input
@@ -170,13 +170,13 @@ class StepLog:
         with collect_rarely(), measure_work(refusal, self._size.cluster_size) as meter:
             step = run(self.world, session_input)
         fingerprint = cluster_status.compute_fingerprint(step.world)
-        checked_input = replace(session_input, checksum=f"{__version__} {fingerprint}")
+        checksum = format_checksum(fingerprint, is_first_edition=step.world.is_first_edition)
+        checked_input = replace(session_input, checksum=checksum)
         count = len(self._state.steps) + 1
         size = self._size.add(meter, count, checked_input.to_line())
         if not size.allows(count):
             raise SessionSizeError(refusal())
-        # A saved checksum looks like "0.1.0 5c1f0a22". That of a new input is empty.
-        saved_version, _, saved_fingerprint = session_input.checksum.rpartition(" ")
+        saved_version, saved_fingerprint = parse_checksum(session_input.checksum)
         has_diverged = saved_fingerprint and saved_fingerprint != fingerprint
         if has_diverged and self._state.mismatch is None:
             self._state.mismatch = ReplayMismatch(len(self._state.steps) + 1, saved_version)

@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from hasim.replay.editions import copy_simulator
 from hasim.replay.files.autosave_journal import ReplacedSession, has_same_start
 from hasim.replay.log.inputs import parse_session_file
 from hasim.replay.log.steps import Step, count_joined, find_last_group
@@ -102,7 +103,7 @@ class UndoableLog(StepLog):
         self._restrict_mode(other.options.allowed_mode)
         # If both have the same initial world, keep this header, whose metadata (such as answers) is newer.
         if has_same_start(previous.header, other.header):
-            self._state.header = dict(previous.header)
+            self._state.header = copy_simulator(previous.header, other.header)
         return previous
 
     def _find_last_adoption(self) -> Adoption | None:

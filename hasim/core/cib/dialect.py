@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 class Dialect(StrEnum):
     """A release of the cluster software.
 
-    The dialect determines the output, process names, paths, and defaults of the tools, but never resource placement.
+    The dialect determines the output, process names, paths, and defaults of the tools, but rarely resource placement.
     Each property represents one change in the real software and may be checked in many places. Wording that varies
     by release in only one place is kept in a table at that place.
     """
@@ -146,6 +146,16 @@ class Dialect(StrEnum):
     @property
     def accepts_fencing_enabled(self) -> bool:
         """Whether ``fencing-enabled`` is accepted as the new name for ``stonith-enabled``."""
+        return self is Dialect.V3_0
+
+    @property
+    def has_priority_fencing(self) -> bool:
+        """Whether ``priority-fencing-delay`` and the other properties of 2.0.4 exist."""
+        return self is not Dialect.V1_1
+
+    @property
+    def infers_unique_clones(self) -> bool:
+        """Whether ``clone-node-max`` above 1 makes a clone globally unique by default."""
         return self is Dialect.V3_0
 
     @property

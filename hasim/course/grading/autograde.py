@@ -21,6 +21,7 @@ from hasim.course.questions.quiz import Question
 from hasim.course.variants import TOOLS, Table
 from hasim.i18n import translate
 from hasim.i18n.display import truncate
+from hasim.replay.editions import parse_checksum
 from hasim.replay.files.autosave_journal import (
     ATTEMPT_KEY,
     EDITION_KEY,
@@ -280,8 +281,7 @@ def _identify_attempt(grade: SessionGrade, text: str) -> SessionGrade:
     last_input = _parse_object(lines[-1])
     if "exercise" not in header:
         parse_session_file(text)  # Report a damaged file as such.
-    # A checksum also names the version of hasim, as in "0.1.0 5c1f0a22".
-    checksum_version, _, _ = str(last_input.get(CHECKSUM_KEY, "")).rpartition(" ")
+    checksum_version, _ = parse_checksum(str(last_input.get(CHECKSUM_KEY, "")))
     version = header.get(VERSION_KEY) or checksum_version
     return replace(
         grade,

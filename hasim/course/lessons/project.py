@@ -8,6 +8,7 @@ from hasim.course.learner.record import NotebookRecord
 from hasim.course.lessons.checkpoints import parse_cells, replay_cells
 from hasim.course.lessons.compiled import get_lesson
 from hasim.export.script import ClusterScript, NothingToExportError, export_script
+from hasim.replay.editions import copy_simulator
 from hasim.replay.files.autosave_journal import has_same_start, parse_journal
 from hasim.session import Session, SessionError
 
@@ -32,7 +33,7 @@ def _iter_sessions(record: NotebookRecord, tools: str) -> Iterator[Session]:
         with suppress(SessionError):
             contents = parse_journal(text)
             if contents and has_same_start(contents.header, header):
-                session = Session._from_header(header)
+                session = Session._from_header(copy_simulator(header, contents.header))
                 for line in contents.done:
                     session.apply(line)
                 yield session

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from hasim.core.moves import read_destinations
+from hasim.core.moves import build_ban, read_destinations
 from hasim.core.resource import Primitive
 from hasim.core.scheduler import Decision
 from hasim.explain import categories
@@ -114,12 +114,16 @@ class RouteProposer:
             move = changes.move(name, self._node)
             yield []
         yield [move, clear]
-        for host in self._list_planned(decision):
-            if host != self._node:
-                yield [changes.move(name, self._node, away_from=host), clear]
+        hosts = [host for host in self._list_planned(decision) if host != self._node]
+        for host in hosts:
+            yield [changes.move(name, self._node, away_from=host), clear]
         reason = self._describe_return([*removals, move], clear)
         if reason:
             yield [replace(move, key=f"{move.key}.keep", fields={**move.fields, "reason": reason})]
+        # If the move ties with a preference for the old node, the resource stays wherever it is.
+        for host in hosts:
+            lift_ban = replace(changes.remove_constraint(build_ban(name, host)), key="remove-ban")
+            yield [changes.move(name, self._node, away_from=host), lift_ban]
 
     def _describe_return(self, steps: Sequence[RemedyChange], clear: RemedyChange) -> str:
         """Say why the resource would leave the node if the move were cleared, or return "" if it would not."""

@@ -299,9 +299,10 @@ def _select_main_causes(causes: Sequence[Cause], state: PredictedResourceRoles) 
 
 
 def select_deciding(causes: Sequence[Cause]) -> Sequence[Cause]:
-    """Return the first cause of a placement and, if that is stickiness, the preference that it has beaten."""
+    """Return the first cause of a placement and the preference that ties with it, or that stickiness has beaten."""
     keys = [cause.key for cause in causes[:2]]
-    return causes[:2] if keys in (["sticky", "tied"], ["sticky", "outweighed"]) else causes[:1]
+    has_rival = keys in (["sticky", "tied"], ["sticky", "outweighed"], ["preferred", "tied"])
+    return causes[:2] if has_rival else causes[:1]
 
 
 def _explain_absences(

@@ -20,6 +20,7 @@ MAX_CORRECTIONS = 4
 """The maximum number of scheduler runs for finding the mistake that decides a resource's state."""
 _CHECKS = (
     options.check_options,
+    options.check_instances_per_node,
     roles.check_roles,
     roles.check_promotion,
     resources.check_failed_stops,

@@ -11,9 +11,9 @@ from hasim.core.cib.duration import read_duration
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.secrets import MASK, is_secret
-from hasim.core.cib.value_parsing import parse_boolean
-from hasim.core.properties import OLDER_NAMES, has_older_dc
-from hasim.core.resource import Primitive, Resource
+from hasim.core.cib.value_parsing import parse_boolean, parse_integer
+from hasim.core.properties import OLDER_NAMES, has_older_dc, list_unknown_properties
+from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.data import load_table, load_toml, split_toml
@@ -52,6 +52,9 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
         clone = option.owner.in_clone if option.owner else None
         if option.place == "property" and option.name in OLDER_NAMES and has_older_dc(cluster.options.values):
             yield _build_error(cluster, option, replace(option, name=OLDER_NAMES[option.name]))
+        elif option.place == "property" and option.name in list_unknown_properties(cluster.cib, cluster.options.values):
+            error = _build_error(cluster, option, intended=option)
+            yield replace(error, message="check.error.too-new", correction=None, fix=None)
         elif not _is_read_by_pacemaker(option, is_legacy=is_legacy):
             yield from _check_name(cluster, option)
         elif clone and option.name in _RULES["clone"] and option.name not in clone.meta:
@@ -60,6 +63,21 @@ def check_options(cluster: WorkingSet) -> Iterator[Mistake]:
             yield _build_error(cluster, option, intended, is_certain=False)
         else:
             yield from _check_value(cluster, option)
+
+
+def check_instances_per_node(cluster: WorkingSet) -> Iterator[Mistake]:
+    """Yield an error for each anonymous clone whose ``clone-node-max`` is ignored."""
+    for clone in cluster.resources:
+        count = parse_integer(clone.meta.get("clone-node-max")) or 0
+        if isinstance(clone, Clone) and not clone.unique and count > 1:
+            yield Mistake(
+                key=f"resource:{clone.id} clone-node-max",
+                subject=clone.id,
+                related=frozenset({clone.id}),
+                message="check.error.clone-node-max",
+                fields={"value": str(count)},
+                fix=changes.set_meta_attribute(clone.id, "clone-node-max", "1"),
+            )
 
 
 def _is_read_by_pacemaker(option: _Option, *, is_legacy: bool) -> bool:

@@ -31,16 +31,27 @@ def check_roles(cluster: WorkingSet) -> Iterator[Mistake]:
             message = "explanation.impossible-role"
             if _is_ignored(constraint, name, role):
                 message = "explanation.impossible-role.ignored"
+            fields = {"setting": f"{name}={value}"}
+            is_inherited = name == "then-action" and not constraint.get(name)
+            if is_inherited and not _has_mistaken_first(cluster, constraint):
+                message = "explanation.impossible-role.inherited"
+                fields = {"action": str(value), "intended": "start" if value == "promote" else "stop"}
+            elif is_inherited:  # The correction of first-action also corrects this one.
+                continue
             for resource in mistaken:
                 yield Mistake(
                     key=f"constraint:{constraint.id} {resource.id}=not-promotable",
                     subject=constraint.id,
                     related=related,
                     message=message,
-                    fields={"resource": resource.id, "setting": f"{name}={value}"},
+                    fields={"resource": resource.id, **fields},
                     symptom=Symptom.PLACEMENT,
                     correction=changes.remove_constraint(constraint).edit,
                 )
+
+
+def _has_mistaken_first(cluster: WorkingSet, order: Element) -> bool:
+    return not all(map(_is_promotable, resolve(cluster, order.get("first") or "")))
 
 
 def _is_ignored(constraint: Element, attribute: str, role: Role) -> bool:

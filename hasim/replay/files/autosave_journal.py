@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Protocol
 
-from hasim.replay.editions import RULES_KEY
+from hasim.replay.editions import FIRST_SIMULATOR_KEY, RULES_KEY
 from hasim.replay.log.inputs import AUTOSAVE_KEY, CHECKSUM_KEY, SessionInput, format_session_file, parse_session_file
 
 FIRST_ANSWER_KEY = "first_answer"
@@ -32,7 +32,7 @@ VERSION_KEY = "version"
 """The header key of the version of hasim with which an attempt began."""
 REVISION_KEY = "revision"
 """The header key of the revision of the exercise with which an attempt began."""
-STAMP_KEYS = (VERSION_KEY, REVISION_KEY, RULES_KEY)
+STAMP_KEYS = (VERSION_KEY, REVISION_KEY, RULES_KEY, FIRST_SIMULATOR_KEY)
 LEARNER_KEYS = (
     "answer",
     OPEN_STEP_KEY,

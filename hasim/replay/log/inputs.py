@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from hasim.core.durations import read_seconds
 from hasim.core.errors import SessionError
+from hasim.replay.editions import is_from_first_simulator, set_simulator
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.shell.tty import Reply
@@ -31,7 +32,7 @@ CALL_KEY = "call"
 If a call has several inputs, the value is True for all but the first.
 """
 CHECKSUM_KEY = "end"
-"""The input key for the hasim version and the checksum of the resulting world: ``0.1.0 5c1f0a22``."""
+"""The input key for the hasim version and the checksum of the resulting world. See `hasim.replay.editions`."""
 JOINED_KEY = "joined"
 """The input key that adds an input to the undo group of the previous input."""
 CLOCK_KEY = "clock"
@@ -327,6 +328,11 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
         raise SessionError(
             f"the session file has format {header['hasim']!r}, but this version of hasim reads format {FORMAT_VERSION}"
         )
+    # A link has only the last checksum, and a file that was written by hand has none.
+    checksums = [data.get(CHECKSUM_KEY) for _, data in rows[1:] if isinstance(data, dict)]
+    checksums = [checksum for checksum in checksums if checksum and isinstance(checksum, str)]
+    if checksums:
+        header = set_simulator(header, is_first_edition=is_from_first_simulator(checksums[-1]))
     return header, rows[1:]
 
 

@@ -34,6 +34,7 @@ def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
             second_prefix=network.second_prefix,
             now=options.start,
         )
+        machine = replace(machine, is_first_edition=options.is_first_edition)
         # Attach the shared disks, which every machine sees.
         for path in STORAGE_HOSTS:
             machine = with_device(machine, path)

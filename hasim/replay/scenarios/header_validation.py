@@ -12,6 +12,7 @@ from hasim.core.errors import check_name
 from hasim.core.scheduler.remote import is_connection
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.i18n import LANGUAGES, translate
+from hasim.replay.editions import FIRST_SIMULATOR_KEY
 from hasim.replay.scenarios.config_files import CLUSTER_NAME, format_default_conf
 from hasim.replay.scenarios.corosync import adapt_conf, read_imported_conf
 from hasim.replay.scenarios.host_requirements import find_addresses, read_cluster_name
@@ -55,6 +56,7 @@ class ScenarioOptions:
     os: OsProfile = DEFAULT_PROFILE
     system_vg: str = ""
     """The name of the volume group on each machine's system disk; empty if it was not given."""
+    is_first_edition: bool = False
 
     @property
     def addresses(self) -> dict[str, str]:
@@ -112,6 +114,7 @@ def parse_header(header: Mapping[str, Any], scenarios: Iterable[str]) -> Scenari
         links=links,
         os=profile,
         system_vg=_parse_system_vg(header, lang),
+        is_first_edition=header.get(FIRST_SIMULATOR_KEY) is True,
     )
     if imported is None:
         return options

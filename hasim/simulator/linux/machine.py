@@ -202,6 +202,12 @@ class Machine:
     """Whether alert agents and PostgreSQL need permission to use their files. See ``data/saved_attempts.toml``."""
     respells_properties: bool = field(default=False, compare=False)
     """Whether Pacemaker 3.0's names of cluster properties are stored under their older ones, and so take effect."""
+    is_first_edition: bool = field(default=False, compare=False)
+    """Whether the machine behaves as in hasim 0.3.0, so that a session from then replays as it did.
+
+    Copies need no free space, lvm.conf has no sections, crm_verify finds less, and every release of Pacemaker has the
+    features of `hasim.core.properties.mark_newer_features`.
+    """
     broken: bool = False
     """Whether the machine has failed and cannot be powered on until it is repaired."""
     is_bmc_down: bool = False

@@ -46,5 +46,10 @@ class World:
         """The wall-clock time in epoch seconds."""
         return self.start + self.time / 1000
 
+    @property
+    def is_first_edition(self) -> bool:
+        """Whether the machines behave as in hasim 0.3.0. See `Machine.is_first_edition`."""
+        return any(machine.is_first_edition for machine in self.machines.values())
+
     def __repr__(self) -> str:
         return f"<World nodes={list(self.nodes)}, dialect={self.dialect}, time={self.time / 1000:.1f}s>"

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from hasim.core.scheduler.actions.action import Action
     from hasim.core.scheduler.actions.plan import ActionPlan
 
-_NEVER_RECURRING = frozenset({"start", "stop", "promote", "demote", "reload-agent", "migrate_to", "migrate_from"})
+NEVER_RECURRING = frozenset({"start", "stop", "promote", "demote", "reload-agent", "migrate_to", "migrate_from"})
 
 
 @dataclass(slots=True)
@@ -51,7 +51,7 @@ def list_recurring_operations(resource: Primitive) -> list[RecurringOperation]:
     """
     operations = []
     for (name, interval), op in resource.operation_by_key.items():
-        if interval <= 0 or name in _NEVER_RECURRING or (name, interval) in resource.ambiguous or not _is_enabled(op):
+        if interval <= 0 or name in NEVER_RECURRING or (name, interval) in resource.ambiguous or not _is_enabled(op):
             continue
         role_text = op.get("role")
         role = Role.parse(role_text)

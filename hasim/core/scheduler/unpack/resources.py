@@ -15,6 +15,7 @@ from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.cib.value_parsing import is_true, parse_boolean, parse_integer
+from hasim.core.properties import has_newer_features, has_older_dc
 from hasim.core.resource import Clone, Group, Primitive, Resource
 from hasim.core.roles import MultipleActive, Requires, Role
 from hasim.core.scheduler.definitions import KnownDefinitions
@@ -59,7 +60,7 @@ def _get_name_and_role(operation: Element) -> tuple[str, str]:
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 MAX_CLONE_INSTANCES = 10_000
 """The maximum clone-max. A larger value is certainly a mistake and would exhaust memory."""
-_UNIQUE_CLONE_CLASSES = frozenset({"ocf", "stonith"})
+UNIQUE_CLONE_CLASSES = frozenset({"ocf", "stonith"})
 """Agent classes that support globally unique clones."""
 _MULTIPLE_ACTIVE = {member.value: member for member in MultipleActive}
 _REQUIRES = {member.value: member for member in Requires}
@@ -273,9 +274,9 @@ class ResourceBuilder:
             raise CibError(f"clone {clone.id}: clone-max is {clone.clone_max}, more than {MAX_CLONE_INSTANCES}")
         clone.clone_node_max = _parse_nonnegative_int(meta.get("clone-node-max"), 1)
         unique_text = meta.get("globally-unique")
-        unique_by_default = clone.clone_node_max > 1 and self.cluster.policy.several_on_a_node_are_unique
+        unique_by_default = clone.clone_node_max > 1 and self._are_several_on_a_node_unique()
         clone.unique = unique_by_default if unique_text is None else is_true(unique_text)
-        if clone.unique and not all(agent_class in _UNIQUE_CLONE_CLASSES for agent_class in classes):
+        if clone.unique and not all(agent_class in UNIQUE_CLONE_CLASSES for agent_class in classes):
             clone.unique = False
             clone.clone_max = min(clone.clone_max, node_count)
         if not clone.unique:
@@ -285,6 +286,11 @@ class ResourceBuilder:
         clone.interleave = is_true(meta.get("interleave"))
         clone.ordered = is_true(meta.get("ordered"))
         clone.notify = is_true(meta.get("notify"))
+
+    def _are_several_on_a_node_unique(self) -> bool:
+        cluster = self.cluster
+        is_older = has_older_dc(cluster.options.values) and not has_newer_features(cluster.cib)
+        return cluster.policy.several_on_a_node_are_unique and not is_older
 
     def add_instance(self, clone: Clone, number: int, *, removed: bool = False) -> Resource:
         """Create the instance `number` of a clone."""

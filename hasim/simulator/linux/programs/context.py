@@ -92,6 +92,11 @@ class ProgramContext:
         """The current time in epoch seconds."""
         return self.clock()
 
+    @property
+    def is_first_edition(self) -> bool:
+        """Whether the program behaves as in hasim 0.3.0. See `Machine.is_first_edition`."""
+        return False
+
     def wait(self, seconds: float) -> None:
         """Advance simulated time, processing all events that become due."""
         self.pause(seconds)

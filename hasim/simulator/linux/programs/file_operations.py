@@ -1,5 +1,6 @@
 """Programs that change the file system: cp, mv, rm, mkdir, rmdir, touch, ln, chmod, chown, chgrp."""
 
+import errno
 import re
 from collections.abc import Callable
 from dataclasses import replace
@@ -92,7 +93,8 @@ def cp(context: MachineContext, arguments: list[str]) -> int:
         try:
             status = _copy(context, parsed, source, goal, target) or status
         except OSError as error:
-            context.err(f"cp: cannot create regular file {_quote_name(goal)}: {error.strerror}\n")
+            problem = "error writing" if error.errno == errno.ENOSPC else "cannot create regular file"
+            context.err(f"cp: {problem} {_quote_name(goal)}: {error.strerror}\n")
             status = 1
     return status
 

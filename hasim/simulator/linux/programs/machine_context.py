@@ -4,7 +4,7 @@ import errno
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
-from hasim.simulator.linux.filesystem import FileSystem, make_file_error
+from hasim.simulator.linux.filesystem import FileEntry, FileSystem, make_file_error
 from hasim.simulator.linux.kernel_parameters import SYSRQ_TRIGGER, trigger_sysrq
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.mutable_world import MutableWorld
@@ -18,6 +18,7 @@ _MAX_DISK_CHARACTERS = 50_000_000
 """The maximum total size of a machine's files, in characters."""
 _ENTRIES_PER_STEP = 100
 """The number of file system entries that can be copied per budget step."""
+_NO_FILE = FileEntry()
 
 
 class PowerLostError(Exception):
@@ -45,10 +46,12 @@ class MachineFiles:
         return self.machine.files
 
     def change(self, tree: FileSystem) -> None:
-        """Replace the machine's file system."""
+        """Replace the machine's file system. Raise OSError if the disk lacks space for it."""
         spend(1 + len(tree.entries) // _ENTRIES_PER_STEP)
         before = self.tree
         if tree is not before:
+            if not self.machine.is_first_edition:
+                self._check_growth(tree)
             self.sim.machines[self.node] = replace(self.machine, files=tree)
             if self.sim.storage.attached:
                 propagate_changes(self.sim, self.node, before)
@@ -60,13 +63,13 @@ class MachineFiles:
     def write(self, path: str, text: str) -> None:
         """Create or overwrite a file."""
         self._check_sysrq(path, text)
-        self._check_free_space(path, len(text))
+        self._charge_write(path, len(text))
         self.change(self.tree.write(path, text, now=self.sim.now))
 
     def append(self, path: str, text: str) -> None:
         """Append text to a file, which is created if it is missing."""
         self._check_sysrq(path, text)
-        self._check_free_space(path, len(text))
+        self._charge_write(path, len(text))
         self.change(self.tree.append(path, text, now=self.sim.now))
 
     def _check_sysrq(self, path: str, text: str) -> None:
@@ -76,9 +79,24 @@ class MachineFiles:
             if not self.machine.on:
                 raise PowerLostError(self.node)
 
-    def _check_free_space(self, path: str, size: int) -> None:
-        """Raise OSError if the disk lacks space for this many characters."""
+    def _charge_write(self, path: str, size: int) -> None:
         spend(1, size)
+        if self.machine.is_first_edition:
+            self._check_free_space(path, size)
+
+    def _check_growth(self, tree: FileSystem) -> None:
+        """Raise OSError if `tree` is larger than the present file system, and too large for the disk."""
+        old, new = self.tree.entries, tree.entries
+        growth = {
+            path: len(new.get(path, _NO_FILE).content) - len(old.get(path, _NO_FILE).content)
+            for path in new.list_changed_keys(old)
+        }
+        size = sum(growth.values())
+        if size > 0:
+            self._check_free_space(max(growth, key=lambda path: (growth[path], path)), size)
+
+    def _check_free_space(self, path: str, size: int) -> None:
+        """Raise OSError if the disk lacks space for this many more characters."""
         used = get_cached(("disk", self.node), lambda: [self._used()])
         used[0] += size
         if used[0] > _MAX_DISK_CHARACTERS:
@@ -131,6 +149,11 @@ class MachineContext(ProgramContext):
     def machine(self) -> Machine:
         """The current state of the local machine."""
         return self.sim.machines[self.node]
+
+    @property
+    def is_first_edition(self) -> bool:
+        """Whether the local machine behaves as in hasim 0.3.0."""
+        return self.machine.is_first_edition
 
     @property
     def tree(self) -> FileSystem:

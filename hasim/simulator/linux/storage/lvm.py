@@ -25,6 +25,12 @@ from hasim.simulator.linux.storage.device_paths import (
 )
 from hasim.simulator.linux.storage.disks import VolumeGroup
 from hasim.simulator.linux.storage.iscsi import list_exported_devices
+from hasim.simulator.linux.storage.lvm_conf import (
+    AUTO_ACTIVATION_VOLUME_LIST,
+    SYSTEM_ID_SOURCE,
+    VOLUME_LIST,
+    read_setting,
+)
 from hasim.simulator.linux.storage.mounting import mount_fstab
 
 if TYPE_CHECKING:
@@ -32,7 +38,6 @@ if TYPE_CHECKING:
     from hasim.simulator.linux.machine import Machine
     from hasim.simulator.linux.mutable_world import MutableWorld
 
-CONFIGURATION = "/etc/lvm/lvm.conf"
 LOCKS = "/run/lvm/locks"
 """The file in which lvmlockd stores started lockspaces (``vg``) and volume locks (``vg/lv=ex``)."""
 
@@ -45,25 +50,11 @@ class LvmError(Exception):
         self.status = status
 
 
-def read_setting(machine: Machine, name: str, default: str = "") -> str:
-    """Return the last value of a setting in lvm.conf, unquoted."""
-    text = machine.files.read(CONFIGURATION) if machine.files.is_file(CONFIGURATION) else ""
-    values = re.findall(rf"^[^#\n]*?\b{name}\s*=\s*(\[[^\]]*\]|\"[^\"]*\"|[^\s#}}]+)", text, re.MULTILINE)
-    return values[-1].strip('"') if values else default
-
-
-def write_setting(machine: Machine, name: str, value: str, now: float) -> Machine:
-    """Return a copy with a setting of the ``global`` section changed in lvm.conf."""
-    text = machine.files.read(CONFIGURATION) if machine.files.is_file(CONFIGURATION) else ""
-    text, count = re.subn(rf"(?m)^[ \t]*{name}\s*=.*", f"    {name} = {value}", text)
-    return machine.with_file(
-        CONFIGURATION, text if count else f"{text}\nglobal {{\n    {name} = {value}\n}}\n", now=now
-    )
-
-
 def get_system_id(machine: Machine) -> str:
     """Return the machine's system id, or "" if it has none."""
-    source = read_setting(machine, "system_id_source", "none")
+    source = read_setting(machine, SYSTEM_ID_SOURCE, "none")
+    if not machine.is_first_edition:
+        source = source.lower()
     return machine.name if source in ("uname", "machineid", "lvmlocal") else ""
 
 
@@ -216,7 +207,7 @@ def _on_power_off(sim: MutableWorld, event: ScheduledEvent[MachineOff]) -> None:
 def _on_boot(sim: MutableWorld, event: ScheduledEvent[MachineBooted]) -> None:
     """Activate the groups that qualify for autoactivation, then mount the file systems in /etc/fstab."""
     machine = sim.machines[event.node]
-    filters = "volume_list", "auto_activation_volume_list"
+    filters = VOLUME_LIST, AUTO_ACTIVATION_VOLUME_LIST
     for group in list_reachable_groups(sim, event.node):
         automatic = group.autoactivation and not (group.lock_type or group.clustered or is_foreign(machine, group))
         for volume in group.volumes:

@@ -85,7 +85,7 @@ class Filesystem(ResourceAgent):
         if find_mount(call.machine, directory):
             return ActionResult(OK, after=START_MS)
         if list_submounts(call.machine, directory):
-            return ActionResult(NOT_CONFIGURED, after=START_MS)
+            return ActionResult(NOT_CONFIGURED, after=START_MS, observation=Observation("submount", directory))
         if is_local(device, fstype) and not is_block_device(call.machine, device):
             return fail_missing_device(device)
         try:

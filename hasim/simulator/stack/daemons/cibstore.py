@@ -11,7 +11,7 @@ from sys import intern
 
 from hasim.core.cib import Cib, Dialect, Element
 from hasim.core.cib.document import put_child
-from hasim.core.properties import respell_properties
+from hasim.core.properties import mark_newer_features, respell_properties
 from hasim.simulator.linux.filesystem import FileContent
 from hasim.simulator.linux.time_formats import to_local_time
 from hasim.simulator.stack.daemons import events
@@ -132,6 +132,8 @@ def update_configuration(sim: Simulation, node: str, cib: Cib, client: str, user
         "update-user": user,
     }
     has_new_properties = cib.crm_config != old.crm_config
+    if sim.machines[node].is_first_edition:
+        cib = mark_newer_features(cib)
     store(sim, node, cib.with_root_attributes({**versions, **authorship}))
     had_status = bool(old.status.children)
     if rejoin and had_status and cib.status is not old.status and cib.status != old.status:

@@ -8,13 +8,15 @@ from collections.abc import Iterator
 
 from hasim.core.cib import Cib, CibError, Dialect, parse_xml
 from hasim.core.cib.cluster_connection import NotConnectedError
-from hasim.core.scheduler.decision import schedule
+from hasim.core.scheduler.decision import Decision, schedule
 from hasim.simulator.linux.programs.context import ProgramContext
 from hasim.simulator.tools.common.exit_codes import ToolError
 from hasim.simulator.tools.common.options import ParsedArgs
 from hasim.simulator.tools.common.tool_spec import load_tool, tool_program
 from hasim.simulator.tools.crm.language.duration import parse_milliseconds
 from hasim.simulator.tools.pacemaker.verify_config import format_issue, verify_configuration
+from hasim.simulator.tools.pacemaker.verify_meta_attributes import Issue
+from hasim.simulator.tools.pacemaker.verify_resources import check_operations
 
 TOOL = load_tool("crm_verify")
 
@@ -44,7 +46,7 @@ def crm_verify(context: ProgramContext, parsed: ParsedArgs) -> int:
         context.files.write(context.resolve_path(parsed.get("save")), cib.text())
     if cib.root.get("validate-with") is None:
         context.err(f"{_UNCHECKED}\n")
-    lines, status = verify(cib, context.dialect, int(context.now))
+    lines, status = verify(cib, context.dialect, int(context.now), is_first_edition=context.is_first_edition)
     _report(context, lines, status, parsed.count("verbose"))
     return status
 
@@ -79,23 +81,33 @@ def _read_cib(context: ProgramContext, parsed: ParsedArgs) -> Cib:
         raise ToolError(reason, 76) from None
 
 
-def verify(cib: Cib, dialect: Dialect, now: int = 0) -> tuple[list[str], int]:
+def verify(cib: Cib, dialect: Dialect, now: int = 0, *, is_first_edition: bool = False) -> tuple[list[str], int]:
     """Return the output of ``crm_verify -VV``, including any verdict, and the exit status."""
-    lines, status = verify_configuration(cib, dialect)
+    lines, status = verify_configuration(cib, dialect, is_first_edition=is_first_edition)
     if status or cib.root.first("status") is None:
         return lines, status
     duplicates = [text for text in _find_duplicate_operations(cib) for _ in cib.nodes.all("node")]
-    if duplicates:
-        verdict = "Errors found during check: config not valid"
-        lines += [format_issue("is_op_dup", "error", text, dialect) for text in duplicates]
-        return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
-    to_delete = [action.node for action in schedule(cib, now).graph.actions.values() if action.operation == "stonith"]
-    if not to_delete:
+    issues = [("is_op_dup", "error", text) for text in duplicates]
+    issues = issues or list(_check_decision(schedule(cib, now), dialect, is_first_edition))
+    if not issues:
         return lines, status
-    fencer = "pe_fence_node" if dialect.uses_legacy_daemon_names else "schedule_fencing"
-    lines += [format_issue(fencer, "warning", f"Scheduling node {name} for fencing", dialect) for name in to_delete]
+    lines += [format_issue(*issue, dialect) for issue in issues]
     verdict = "Warnings found during check: config may not be valid"
+    if any(level == "error" for _, level, _ in issues):
+        verdict = "Errors found during check: config not valid"
     return [*lines, verdict if dialect.uses_legacy_messages else f"crm_verify: {verdict}"], 78
+
+
+def _check_decision(decision: Decision, dialect: Dialect, is_first_edition: bool) -> Iterator[Issue]:
+    """Check the operations of a scheduler run, and warn of each node that it fences."""
+    unfenced: set[str] = set()
+    if not is_first_edition:
+        yield from check_operations(decision, dialect)
+        unfenced = {row.node for row in decision.summary.fencing if row.operation == "on"}
+    fencer = "pe_fence_node" if dialect.uses_legacy_daemon_names else "schedule_fencing"
+    for action in decision.graph.actions.values():
+        if action.operation == "stonith" and action.node not in unfenced:
+            yield fencer, "warning", f"Scheduling node {action.node} for fencing"
 
 
 def _find_duplicate_operations(cib: Cib) -> Iterator[str]:

@@ -19,6 +19,7 @@ from hasim.simulator.tools.pacemaker.verify_meta_attributes import (
     check_number,
     is_duration,
 )
+from hasim.simulator.tools.pacemaker.verify_resources import check_resources
 
 _TRUE = ("true", "on", "yes", "y", "1")
 _FALSE = ("false", "off", "no", "n", "0")
@@ -73,9 +74,11 @@ _OPTIONS: dict[str, Callable[[str], bool]] = {
     "placement-strategy": _make_choice_check("default", "utilization", "minimal", "balanced"),
 }
 """The scheduler options and their validators, in the order in which they are checked."""
+_DOUBTING_FUNCTIONS = ("pe__unpack_resource", "unpack_requires", "set_group_flag", "pe__force_anon")
+"""The functions whose warnings make the check fail."""
 
 
-def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
+def verify_configuration(cib: Cib, dialect: Dialect, *, is_first_edition: bool = False) -> tuple[list[str], int]:
     """Return crm_verify's messages for a configuration and its exit status (0 or 78)."""
     grammar = format_schema_errors(cib)
     errors = [*grammar, *find_schema_violations(cib, shape=not grammar)]
@@ -83,13 +86,11 @@ def verify_configuration(cib: Cib, dialect: Dialect) -> tuple[list[str], int]:
         issues = [("", "", line) for line in errors]
         issues.append(("main", "error", "CIB did not pass schema validation"))
     else:
-        issues = list(_collect_issues(cib, dialect))
+        issues = list(_collect_issues(cib, dialect, is_first_edition))
     if dialect.uses_legacy_messages:  # Pacemaker 1.1 has not yet deprecated any meta-attribute of groups
         issues = [issue for issue in issues if issue[0] != "set_group_flag"]
     lines = [format_issue(*issue, dialect) for issue in issues]
-    doubtful = any(
-        function in ("pe__unpack_resource", "unpack_requires", "set_group_flag") for function, _, _ in issues
-    )
+    doubtful = any(function in _DOUBTING_FUNCTIONS for function, _, _ in issues)
     if errors or any(level == "error" for _, level, _ in issues):
         last = "Errors found during check: config not valid"
     elif doubtful:
@@ -108,7 +109,7 @@ def format_issue(function: str, level: str, text: str, dialect: Dialect) -> str:
     return f"({function}) \t{level}: {text}"
 
 
-def _collect_issues(cib: Cib, dialect: Dialect) -> Iterator[tuple[str, str, str]]:
+def _collect_issues(cib: Cib, dialect: Dialect, is_first_edition: bool) -> Iterator[tuple[str, str, str]]:
     """Check a schema-valid configuration and yield its issues as (function, level, text)."""
     options = _get_properties(cib)
     yield from _check_properties(options)
@@ -124,6 +125,8 @@ def _collect_issues(cib: Cib, dialect: Dialect) -> Iterator[tuple[str, str, str]
     if not quorate and policy != "ignore":
         yield "cluster_status", "warning", "Fencing and resource management disabled due to lack of quorum"
     yield from check_meta_attributes(cib, fencing)
+    if not is_first_edition:
+        yield from check_resources(cib, dialect)
     if fencing and not _can_fence(cib, options):
         for text in NO_FENCE_DEVICE:
             yield "unpack_resources", "error", text

@@ -37,13 +37,14 @@ def check_number(value: str) -> Iterator[Issue]:
 
 def check_meta_attributes(cib: Cib, fencing: bool) -> Iterator[Issue]:
     """Check all resources in order; `fencing` is whether fencing is enabled."""
-    templates = {template.id: _get_pairs(template) for template in cib.resources.all("template")}
-    return _MetaValidator(templates, _get_defaults(cib), len(cib.nodes.all("node")), fencing).check_children(
+    templates = {template.id: get_pairs(template) for template in cib.resources.all("template")}
+    return _MetaValidator(templates, get_defaults(cib), len(cib.nodes.all("node")), fencing).check_children(
         cib.resources, {}, ""
     )
 
 
-def _get_pairs(element: Element) -> dict[str, str]:
+def get_pairs(element: Element) -> dict[str, str]:
+    """Return the meta-attributes of an element that depend on no rule."""
     pairs: dict[str, str] = {}
     for nvset in element.all("meta_attributes"):
         if nvset.first("rule") is None:
@@ -52,8 +53,9 @@ def _get_pairs(element: Element) -> dict[str, str]:
     return pairs
 
 
-def _get_defaults(cib: Cib) -> dict[str, str]:
-    return _get_pairs(cib.section("rsc_defaults"))
+def get_defaults(cib: Cib) -> dict[str, str]:
+    """Return the resource defaults that depend on no rule."""
+    return get_pairs(cib.section("rsc_defaults"))
 
 
 class _MetaValidator:
@@ -84,12 +86,12 @@ class _MetaValidator:
 
     def _check_resource(self, resource: Element, inherited: Mapping[str, str], instance: str) -> Iterator[Issue]:
         template = self.templates.get(resource.get("template") or "", {})
-        meta = {**self.defaults, **inherited, **template, **_get_pairs(resource)}
+        meta = {**self.defaults, **inherited, **template, **get_pairs(resource)}
         meta = {name: value for name, value in meta.items() if value != "#default"}
         yield from _check_values(resource.id + instance, meta, self.fencing)
         if resource.tag == "group":
             yield from self._check_group(meta)
-        passed = {**inherited, **template, **_get_pairs(resource)}
+        passed = {**inherited, **template, **get_pairs(resource)}
         if resource.tag not in ("clone", "master"):
             yield from self.check_children(resource, passed, instance)
             return

@@ -5,7 +5,7 @@ from collections import Counter
 
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.duration import read_duration
-from hasim.simulator.tools.crm.language.properties import PROPERTIES
+from hasim.simulator.tools.crm.language.properties import PROPERTIES, list_properties
 from hasim.simulator.tools.pcs.arguments import parse_assignments
 from hasim.simulator.tools.pcs.cib_edits import update_nvset
 from hasim.simulator.tools.pcs.command_registry import command, register_deprecated, register_unsupported
@@ -115,7 +115,9 @@ def _check_removed(run: Invocation, removed: list[str], now: list[str], set_id: 
 
 
 def _check_names(run: Invocation, given: dict[str, str]) -> None:
-    known = list_known_properties() + (_REMOVED_IN_2 if run.release is PcsRelease.V0_9 else [])
+    known = sorted(set(list_properties(run.context)) - set(READ_ONLY))
+    if run.release is PcsRelease.V0_9:
+        known += _REMOVED_IN_2
     banned = [name for name in given if name in READ_ONLY]
     unknown = [name for name, value in given.items() if value and name not in known and name not in READ_ONLY]
     if run.release is PcsRelease.V0_9:

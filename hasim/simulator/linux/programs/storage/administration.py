@@ -3,9 +3,11 @@
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import UnixProgram, command, getopt
+from hasim.simulator.linux.programs.storage.lvm import check_conf
 from hasim.simulator.linux.storage.disks import SHARED_DISKS
 from hasim.simulator.linux.storage.iscsi import SESSIONS
-from hasim.simulator.linux.storage.lvm import get_locks, read_setting, write_setting
+from hasim.simulator.linux.storage.lvm import get_locks
+from hasim.simulator.linux.storage.lvm_conf import read_setting, write_setting
 
 _TARGET = "iqn.2003-01.example.storage:shared"
 _DISCOVERED = "/var/lib/iscsi/portal"
@@ -17,9 +19,11 @@ def lvmconfig(context: MachineContext, arguments: list[str]) -> int:
     """Print settings of lvm.conf (``lvmconfig SECTION/NAME...``)."""
     if not (paths := getopt("lvmconfig", arguments, "", ignored="type= typeconfig=", status=3).operands):
         raise Unsupported("lvmconfig without the name of a setting")
+    if status := check_conf(context):
+        return status
     for path in paths:
         name = path.rpartition("/")[2]
-        value = read_setting(context.machine, name)
+        value = read_setting(context.machine, path)
         if not value:
             return context.fail(f"  Configuration node {path} not found", 5)
         shown = value if value.isdecimal() or value.startswith("[") else f'"{value}"'
@@ -35,11 +39,11 @@ def lvmconf(context: MachineContext, arguments: list[str]) -> int:
     if not parsed.has(*modes):
         return context.fail("usage: lvmconf <command>")
     settings = {
-        "locking_type": "3" if parsed.has("enable-cluster") else "1",
-        "use_lvmetad": "0" if parsed.has("enable-halvm", "enable-cluster") else "1",
+        "global/locking_type": "3" if parsed.has("enable-cluster") else "1",
+        "global/use_lvmetad": "0" if parsed.has("enable-halvm", "enable-cluster") else "1",
     }
-    for name, value in settings.items():
-        context.sim.machines[context.node] = write_setting(context.machine, name, value, context.now)
+    for path, value in settings.items():
+        context.sim.machines[context.node] = write_setting(context.machine, path, value, context.now)
     return 0
 
 

@@ -34,9 +34,9 @@ from hasim.simulator.linux.storage.lvm import (
     is_foreign,
     is_listed,
     make_uuid,
-    read_setting,
     start_locks,
 )
+from hasim.simulator.linux.storage.lvm_conf import PATH, USE_LVMLOCKD, VOLUME_LIST, read_conf, read_setting
 from hasim.simulator.linux.storage.mount_table import is_block_device
 
 YES = "yes y force f quiet q verbose v noudevsync config= debug d"
@@ -61,7 +61,21 @@ def _register_command(name: str) -> Callable[[Verb], Verb]:
     return register
 
 
+def check_conf(context: MachineContext) -> int:
+    """Report the problems of lvm.conf, as every LVM command does first. Return its exit status if they are fatal."""
+    if context.is_first_edition:
+        return 0
+    conf = read_conf(context.machine)
+    if conf.error:
+        return context.fail(f"{conf.error}\n  Failed to load config file {PATH}", 4)
+    for warning in conf.warnings:
+        context.err(f"{warning}\n")
+    return 0
+
+
 def _run(context: MachineContext, name: str, arguments: list[str]) -> int:
+    if status := check_conf(context):
+        return status
     try:
         _verbs[name](context, arguments)
     except LvmError as error:
@@ -74,6 +88,8 @@ def lvm(context: MachineContext, arguments: list[str]) -> int:
     """Run any LVM command, including `systemid` and `version` (``lvm COMMAND [ARGUMENTS]``)."""
     name = arguments[0] if arguments else ""
     if name == "systemid":
+        if status := check_conf(context):
+            return status
         context.out(f"  system ID: {get_system_id(context.machine)}\n")
         return 0
     if name == "version":
@@ -248,7 +264,7 @@ def _prepare_member(context: MachineContext, device: str) -> tuple[str, int]:
 
 def _require_lockd(context: MachineContext) -> None:
     """Raise LvmError unless lvmlockd is enabled in lvm.conf and running."""
-    if read_setting(context.machine, "use_lvmlockd", "0") != "1":
+    if read_setting(context.machine, USE_LVMLOCKD, "0") != "1":
         text = "Using a shared lock type requires lvmlockd (lvm.conf use_lvmlockd.)"
         raise LvmError(f"{text}\n  Run `vgcreate --help' for more information.", 3)
     if not context.machine.processes.find_by_name("lvmlockd"):
@@ -335,7 +351,7 @@ def _activate_all(context: MachineContext, group: VolumeGroup, mode: str) -> Non
 def _switch(context: MachineContext, group: VolumeGroup, volume: str, mode: str) -> None:
     if mode.endswith("n"):
         deactivate(context.sim, context.node, group, volume)
-    elif (mode != "ay" or group.autoactivation) and is_listed(context.machine, "volume_list", group, volume):
+    elif (mode != "ay" or group.autoactivation) and is_listed(context.machine, VOLUME_LIST, group, volume):
         activate(context.sim, context.node, group, volume, shared=mode.startswith("s"))
 
 

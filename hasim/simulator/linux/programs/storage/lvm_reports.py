@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from hasim.core.cib import Unsupported
 from hasim.simulator.linux.programs.machine_context import MachineContext
 from hasim.simulator.linux.programs.program_base import ParsedOptions, command, getopt
+from hasim.simulator.linux.programs.storage.lvm import check_conf
 from hasim.simulator.linux.storage.device_paths import can_reach, get_size, list_reachable_groups, resolve_device
 from hasim.simulator.linux.storage.disks import DRBD_MEMBER, EXTENT_MIB, LVM_MEMBER, VolumeGroup, count_extents
 from hasim.simulator.linux.storage.lvm import LvmError, format_foreign_error, get_group, is_active, is_foreign, is_open
@@ -207,6 +208,8 @@ def _format_cell(field: ReportColumn, row: ReportRow) -> str:
 
 def _build_report(report: str) -> Callable[[MachineContext, list[str]], int]:
     def run(context: MachineContext, arguments: list[str]) -> int:
+        if status := check_conf(context):
+            return status
         ignored = "quiet q verbose v config= nolocking ignorelockingfailure partial P all a"
         refused = "units= select= S= sort= O= rows nameprefixes reportformat= segments unquoted"
         long = ["options=", "noheadings", "foreign", "separator=", "shared"]

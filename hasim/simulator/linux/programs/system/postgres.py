@@ -103,7 +103,7 @@ def basebackup(context: MachineContext, arguments: list[str]) -> int:
     origin = files.resolve(origin)
     for path in filter(files.is_file, files.list_tree(origin)):
         copy = data + path.removeprefix(origin)
-        context.sim.machines[context.node] = context.machine.with_file(copy, files.read(path), now=context.now)
+        context.disk.change(context.machine.with_file(copy, files.read(path), now=context.now).files)
     extra_files = {postgres.LABEL: "START WAL LOCATION\n"}
     conninfo = f"primary_conninfo = 'user={parsed.get('U') or 'postgres'} host={host}'\n"
     if "R" in parsed and postgres.uses_recovery_conf(context.machine, data):

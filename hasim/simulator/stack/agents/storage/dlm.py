@@ -3,9 +3,11 @@
 from collections.abc import Mapping
 
 from hasim.core.cib.value_parsing import is_true
+from hasim.simulator.linux.log import syslog
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import TERM, find_pids, kill, spawn
-from hasim.simulator.linux.storage.lvm import get_locks, read_setting, write_setting
+from hasim.simulator.linux.storage.lvm import get_locks
+from hasim.simulator.linux.storage.lvm_conf import USE_LVMLOCKD, read_setting, write_setting
 from hasim.simulator.stack.agents import (
     ActionOutcome,
     ActionPending,
@@ -16,6 +18,7 @@ from hasim.simulator.stack.agents import (
 )
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_CONFIGURED, NOT_RUNNING, OK
 from hasim.simulator.stack.daemons.controller import get_cluster_option
+from hasim.simulator.stack.observation import Observation
 
 CHECK_MS, START_MS, STOP_MS = 80, 1100, 1100
 DLM, LOCKD = "dlm_controld", "lvmlockd"
@@ -41,7 +44,7 @@ class Controld(ResourceAgent):
         if self.is_running(call.machine, call.parameters):
             return ActionResult(OK, after=CHECK_MS)
         if not is_true(call.parameters.get("allow_stonith_disabled")) and not self._is_fencing_enabled(call):
-            return ActionResult(NOT_CONFIGURED, after=CHECK_MS)
+            return self._refuse_start(call)
         daemon = call.parameters.get("daemon") or DLM
         if call.machine.find_file(f"/usr/sbin/{daemon}") is None:
             return ActionResult(NOT_RUNNING, after=START_MS)
@@ -49,6 +52,13 @@ class Controld(ResourceAgent):
         data = {"cluster": corosync.conf.cluster_name} if corosync else {}
         spawn(call.sim, call.node, daemon, f"{daemon} {call.parameters.get('args') or '-s 0'}", data=data)
         return ActionResult(OK, after=START_MS)
+
+    def _refuse_start(self, call: AgentCall) -> ActionResult:
+        error = "ERROR: The cluster property stonith-enabled may not be deactivated to use the DLM"
+        if not call.by_hand:
+            syslog(call.sim, call.node, f"controld({call.request.resource})", error)
+        observation = Observation("needs-fencing", "stonith-enabled=false")
+        return ActionResult(NOT_CONFIGURED, after=CHECK_MS, log=(error,), observation=observation)
 
     def _is_fencing_enabled(self, call: AgentCall) -> bool:
         return is_true(get_cluster_option(call.sim, call.node, "stonith-enabled"))
@@ -94,8 +104,8 @@ class Lvmlockd(ResourceAgent):
         return ActionResult(OK, after=START_MS)
 
     def _enable(self, call: AgentCall) -> None:
-        if read_setting(call.machine, "use_lvmlockd", "0") != "1":
-            call.set_machine(write_setting(call.machine, "use_lvmlockd", "1", call.sim.now))
+        if read_setting(call.machine, USE_LVMLOCKD, "0") != "1":
+            call.set_machine(write_setting(call.machine, USE_LVMLOCKD, "1", call.sim.now))
 
     def stop(self, call: AgentCall) -> ActionOutcome:
         """Stop the daemon. Fails while a volume in a shared volume group is active."""

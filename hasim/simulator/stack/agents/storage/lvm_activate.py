@@ -8,6 +8,7 @@ from hasim.simulator.linux.process import find_pids
 from hasim.simulator.linux.storage import lvm
 from hasim.simulator.linux.storage.device_paths import can_reach, get_mapper_path, list_reachable_groups
 from hasim.simulator.linux.storage.disks import VolumeGroup
+from hasim.simulator.linux.storage.lvm_conf import USE_LVMLOCKD, VOLUME_LIST, read_setting
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.ocf import ERROR, INVALID_ARGUMENTS, NOT_CONFIGURED, NOT_RUNNING, OK
 
@@ -17,7 +18,7 @@ ACCESS_MODES = ("lvmlockd", "clvmd", "system_id", "tagging")
 
 def check_volume_list(machine: Machine, group: VolumeGroup, tag: str) -> str:
     """Return an error message unless ``volume_list`` in lvm.conf restricts the group to activation by tag."""
-    listed = lvm.read_setting(machine, "volume_list")
+    listed = read_setting(machine, VOLUME_LIST)
     if not listed:
         return "The volume_list filter must be initialized in lvm.conf for exclusive activation without clvmd"
     if f'"@{tag}"' in listed or f'"{group.name}"' in listed:
@@ -98,8 +99,8 @@ class LvmActivate(ResourceAgent):
             return ActionResult(NOT_CONFIGURED, "Incorrect VG access mode detected!", CHECK_MS)
         if mode == "system_id" and not lvm.get_system_id(machine):
             return ActionResult(INVALID_ARGUMENTS, "system_id_source in lvm.conf is not set correctly!", CHECK_MS)
-        if mode == "lvmlockd" and lvm.read_setting(machine, "use_lvmlockd", "0") != "1":
-            real = lvm.read_setting(machine, "use_lvmlockd", "0")
+        if mode == "lvmlockd" and read_setting(machine, USE_LVMLOCKD, "0") != "1":
+            real = read_setting(machine, USE_LVMLOCKD, "0")
             return ActionResult(
                 INVALID_ARGUMENTS, f"config item global/use_lvmlockd: expect=1 but real={real}", CHECK_MS
             )

@@ -9,6 +9,7 @@ from hasim.simulator.linux.process import TERM, find_pids, kill, spawn
 from hasim.simulator.linux.storage import lvm
 from hasim.simulator.linux.storage.device_paths import list_reachable_groups
 from hasim.simulator.linux.storage.disks import VolumeGroup
+from hasim.simulator.linux.storage.lvm_conf import VOLUME_LIST
 from hasim.simulator.stack.agents import ActionOutcome, ActionResult, AgentCall, ResourceAgent, register_agent
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.simulator.stack.agents.storage.lvm_activate import CHECK_MS, START_MS, STOP_MS, check_volume_list
@@ -71,7 +72,7 @@ class Lvm(ResourceAgent):
             call.sim.storage = call.sim.storage.with_group(replace(group, tags=frozenset({tag})))
         if not group.lock_type:  # A group that uses lvmlockd stays inactive, so the start fails.
             for volume in group.volumes:
-                if tag or lvm.is_listed(call.machine, "volume_list", group, volume):
+                if tag or lvm.is_listed(call.machine, VOLUME_LIST, group, volume):
                     lvm.activate(call.sim, call.node, group, volume)
         if not self.is_running(call.machine, call.parameters):
             return ActionResult(ERROR, f"LVM: {group.name} did not activate correctly", START_MS)

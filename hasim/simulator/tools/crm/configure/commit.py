@@ -10,6 +10,7 @@ from hasim.simulator.linux.program_notes import Refusal
 from hasim.simulator.tools.crm.configure.selection import build_partial_cib
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib, Key
+from hasim.simulator.tools.crm.language.properties import list_properties
 from hasim.simulator.tools.crm.language.validation import check_objects
 from hasim.simulator.tools.crm.shell import CrmShell
 from hasim.simulator.tools.pacemaker.schema_errors import format_schema_errors
@@ -62,7 +63,7 @@ def _format_verify_line(line: str, indent: int) -> str:
 def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> bool:
     """Run crm_verify and crm's own checks on the `chosen` objects, and return False if there are errors."""
     cib = Cib(build_partial_cib(draft, draft.inventory.items, ()))
-    lines, status = verify_configuration(cib, shell.context.dialect)
+    lines, status = verify_configuration(cib, shell.context.dialect, is_first_edition=shell.context.is_first_edition)
     if status not in (0, 1) and not _is_valid(cib):
         shell.context.notes.refuse(Refusal.INVALID_XML)
     shown = [line for line in lines if line and not (shell.context.dialect.has_crmsh_2 and "warning:" in line)]
@@ -74,7 +75,8 @@ def verify_draft(shell: CrmShell, draft: DraftCib, chosen: Collection[Key]) -> b
         else:
             shell.console.error(_format_verify_line(line, 7 if number else 0))
     messages = DiagnosticList()
-    worst = check_objects(draft, messages, chosen, _OLD_DEFAULT_TIMEOUT if shell.context.dialect.has_crmsh_2 else None)
+    default_timeout = _OLD_DEFAULT_TIMEOUT if shell.context.dialect.has_crmsh_2 else None
+    worst = check_objects(draft, messages, chosen, default_timeout, list_properties(shell.context))
     shell.console.write_messages(messages)
     return status in (0, 1) and worst <= 1
 

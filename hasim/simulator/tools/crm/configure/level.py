@@ -10,7 +10,7 @@ from hasim.simulator.tools.crm.language.delete import delete, erase, erase_nodes
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.load import METHODS, load
 from hasim.simulator.tools.crm.language.object_kinds import BY_KEYWORD
-from hasim.simulator.tools.crm.language.properties import PROPERTIES
+from hasim.simulator.tools.crm.language.properties import PROPERTIES, list_properties
 from hasim.simulator.tools.crm.message_writer import format_columns
 from hasim.simulator.tools.crm.shell import CrmShell
 
@@ -159,17 +159,18 @@ def get_property(shell: CrmShell, arguments: list[str]) -> bool:
     truth = any(argument in ("-t", "--true") for argument in arguments)
     names = [argument for argument in arguments if argument not in ("-t", "--true")]
     inventory = shell.require_draft().inventory
+    known = list_properties(shell.context)
     for name in names:
         value = inventory.get_property(name)
-        if value is None:
-            value = PROPERTIES.get(name)
+        if value is None and name in known:
+            value = PROPERTIES[name]
         if value is None and not truth:
             raise CommandError(f"{name}: Property not set")
         if truth:
             value = "true" if (value or "").lower() in ("yes", "true", "on", "1") else "false"
         shell.console.out(value or "")
     if not names:
-        for line in format_columns(list(PROPERTIES)):
+        for line in format_columns(known):
             shell.console.out(line)
     return True
 

@@ -29,10 +29,14 @@ _AUTOMATIC = ("action", "port")
 
 
 def check_objects(
-    draft: DraftCib, messages: DiagnosticList, chosen: Collection[Key], default_timeout: str | None = None
+    draft: DraftCib,
+    messages: DiagnosticList,
+    chosen: Collection[Key],
+    default_timeout: str | None = None,
+    properties: Collection[str] = PROPERTIES,
 ) -> int:
-    """Validate the `chosen` objects and return the worst result. See `ObjectValidator` for `default_timeout`."""
-    checker = ObjectValidator(draft, messages, default_timeout)
+    """Validate the `chosen` objects and return the worst result. See `ObjectValidator` for the other arguments."""
+    checker = ObjectValidator(draft, messages, default_timeout, properties)
     items = [item for item in draft.inventory.items if (item.is_node, item.id) in chosen]
     worst = checker.check_unique_parameters([item for item in items if item.kind.keyword == "primitive"])
     for item in sorted(items, key=lambda item: item.id):
@@ -59,9 +63,17 @@ class ObjectValidator:
     """A validator that checks the objects of a draft and reports problems as messages.
 
     `default_timeout` applies to operations without a timeout if no op_defaults are configured.
+    `properties` are the names of the cluster properties that exist.
     """
 
-    def __init__(self, draft: DraftCib, messages: DiagnosticList, default_timeout: str | None = None) -> None:
+    def __init__(
+        self,
+        draft: DraftCib,
+        messages: DiagnosticList,
+        default_timeout: str | None = None,
+        properties: Collection[str] = PROPERTIES,
+    ) -> None:
+        self.properties = properties
         self.draft = draft
         self.messages = messages
         self.default_timeout = default_timeout
@@ -296,7 +308,7 @@ class ObjectValidator:
         if item.kind.keyword == "property":
             if item.id != item.kind.default_id:
                 return 0
-            return self._check_names(item.id, item.element, (*PROPERTIES, *WRITTEN_PROPERTIES))
+            return self._check_names(item.id, item.element, (*self.properties, *WRITTEN_PROPERTIES))
         known = self.draft.schema.op_attributes if item.kind.keyword == "op_defaults" else META_ATTRIBUTES["resource"]
         return self._check_names(item.id, item.element, known)
 
