@@ -14,7 +14,6 @@ from hasim.analysis.faults import Disturbance, build_inputs, iter_admin_actions
 from hasim.analysis.state_space import StateSpace
 from hasim.analysis.trace_search import FaultTrace
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import is_true
 from hasim.explain.advice.propose_safeguards import prevent_with, run_commands
@@ -27,6 +26,7 @@ from hasim.simulator.linux.shell.quoting import quote_command
 from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.service_availability import ADDRESS_AGENTS, Service, ServiceMonitor
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import cache_by_identity
 
 SET_STICKINESS: Final = changes.set_default("resource-stickiness", "100").crm
 """The command that sets a stickiness high enough to outweigh typical location preferences."""

@@ -7,13 +7,11 @@ interchangeable nodes.
 import re
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
-from functools import lru_cache
 from hashlib import blake2b
 from typing import Any, Final
 
 from hasim.analysis.faults import Disturbance
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.failcount import LAST_FAILURE_PREFIX
 from hasim.core.moves import is_from_move
@@ -21,6 +19,7 @@ from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.process import ProcessTable
 from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import cache_by_identity, cache_by_value
 
 _BOOLEAN_OPTIONS: Final = frozenset({"standby", "maintenance", "maintenance-mode"})
 """Attributes and properties for which false is equivalent to absent."""
@@ -39,7 +38,7 @@ def compute_state_key(world: World | Simulation) -> str:
     return compute_digest((compute_digest(normalize_network(world)), nodes, frozenset(world.imported_status.failures)))
 
 
-@lru_cache(maxsize=2000)
+@cache_by_value(2000)
 def compute_digest(value: Hashable) -> str:
     """Hash a value independently of the hash seed. Cached, because worlds share most of their parts."""
     return blake2b(_serialize(value).encode(), digest_size=16).hexdigest()
@@ -264,7 +263,7 @@ def _list_addresses(world: World, name: str) -> list[str]:
     ]
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(1024)
 def _compile_pattern(names: frozenset[str]) -> re.Pattern[str]:
     longest_first = sorted(names, reverse=True)
     return re.compile(r"(?<![\w.])(?:" + "|".join(map(re.escape, longest_first)) + r")(?![\w.])")

@@ -15,7 +15,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
-from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from hasim.core.cib.duration import parse_duration
@@ -25,6 +24,7 @@ from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
 from hasim.core.resource import Primitive, Resource
+from hasim.util.caching import cache_by_value
 
 if TYPE_CHECKING:
     from hasim.core.scheduler.working_set import WorkingSet
@@ -191,7 +191,7 @@ def _is_failure_name(name: str) -> bool:
     return name.startswith(FAILURE_PREFIXES)
 
 
-@lru_cache(maxsize=4096)
+@cache_by_value(4096)
 def _compile_name_pattern(name: str, unique: bool, with_operation: bool) -> re.Pattern[str]:
     """Return a pattern for a fail count attribute name without its prefix. A dot in `name` matches any character."""
     text = ".".join(re.escape(part) for part in name.split("."))

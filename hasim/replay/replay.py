@@ -5,6 +5,7 @@ from __future__ import annotations
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
+from copy import deepcopy
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Self
 
@@ -132,7 +133,7 @@ class Replay(UndoableLog):
         if viewpoint is None:
             return None
         status = cluster_status.read_cib_status(viewpoint.cib, int(self.world.now), self.world.timezone)
-        return replace(status, seen_from=viewpoint.label)
+        return deepcopy(replace(status, seen_from=viewpoint.label))
 
     def cib(self, node: str | None = None) -> Cib | None:
         """Return one node's copy of the Cluster Information Base.

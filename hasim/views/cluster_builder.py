@@ -4,12 +4,10 @@ import re
 from collections import deque
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import lru_cache
 from itertools import combinations
 from typing import Final
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.timestamp import read_timestamp
 from hasim.core.moves import read_bans
 from hasim.core.node import NodeKind
@@ -23,6 +21,7 @@ from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.http_client import OK, REFUSED, WEB_SERVER_PREFIXES, probe_website
 from hasim.simulator.stack.status.service_availability import find_website
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.util.caching import cache_by_identity, cache_by_value, make_recent_results
 from hasim.views.cluster import (
     FENCE,
     MEMBER_STATES,
@@ -62,7 +61,7 @@ class ClusterConditions:
     kinds: Mapping[str, str] = field(default_factory=dict)
 
 
-@lru_cache(maxsize=64)  # The diagram reads them again after all views of an animation have been built.
+@cache_by_value(64)  # The diagram reads them again after all views of an animation have been built.
 def read_conditions(source: SchedulerInput) -> ClusterConditions:
     """Return the flags of each primitive and the kind of each node. The result is cached and must not be modified."""
     cluster = cluster_status.unpack_cached(source.cib, source.now, source.timezone)
@@ -104,7 +103,7 @@ type ViewSource = SessionLike | World | Cib | ClusterView
 _HOST_NAME: Final = re.compile(r"[\w.:-]+")
 # Cache recent views, because several renderers read each world and consecutive animations share one. Worlds are not
 # hashable.
-_RECENT: Final[deque[tuple[World, ClusterView]]] = deque(maxlen=8)
+_RECENT: Final[deque[tuple[World, ClusterView]]] = make_recent_results(8)
 
 
 def build_cluster_view(source: ViewSource) -> ClusterView:

@@ -12,6 +12,7 @@ from hasim.core.scheduler.placement.assign_all import prepare
 from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.status.cluster_status import read_cib_status
+from hasim.util.caching import make_recent_results
 from hasim.views.cluster import FENCE, PROMOTED_ROLES, ClusterView, ResourceView
 from hasim.views.cluster_builder import ViewSource, build_cluster_view
 from hasim.views.constraints import iter_constraints
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 RESOURCE_KINDS: Final = ("colocation", "apart", "order")
 """The kinds of edges whose target is a resource. All others point to a node."""
 _Constraints = list[tuple[str, str | None, dict[str, Any]]]
-_RECENT: Final[deque[tuple[object, _Constraints]]] = deque(maxlen=8)
+_RECENT: Final[deque[tuple[object, _Constraints]]] = make_recent_results(8)
 
 
 def build_placement_graph(

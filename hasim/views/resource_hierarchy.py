@@ -6,9 +6,9 @@ from functools import cached_property
 from typing import Final
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.scheduler.remote import is_connection
 from hasim.simulator.stack.status.service_availability import FLOATING_IPV4_AGENTS
+from hasim.util.caching import cache_by_identity
 from hasim.views.cluster import ADDRESS, CLONE, CONNECTION, FENCE
 
 CONTAINERS: Final = ("group", "clone", "master", "bundle")

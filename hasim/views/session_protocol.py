@@ -1,7 +1,6 @@
 """Access to the inputs of views: a session's world and language, the CIB, and the cached scheduler decision."""
 
 from dataclasses import dataclass
-from functools import lru_cache
 from typing import Protocol
 
 from hasim.core.cib import Cib
@@ -11,6 +10,7 @@ from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status.cluster_status import read_status
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.util.caching import cache_by_value
 
 
 class SessionLike(Protocol):
@@ -81,6 +81,6 @@ def find_scheduler_input(source: SchedulerSource, seen_from: str | None = None) 
     return SchedulerInput(leader.cib, int(world.now), leader.node, world.timezone, viewpoint.label)
 
 
-@lru_cache(maxsize=4)
+@cache_by_value(4)
 def _schedule(source: SchedulerInput) -> Decision:
     return schedule(source.cib, source.now, zone=get_timezone(source.timezone))

@@ -4,8 +4,8 @@ from collections.abc import Callable, Hashable
 from functools import wraps
 from typing import Any, Concatenate
 
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.replay.history.timeline import Timeline
+from hasim.util.caching import cache_by_identity
 
 
 @cache_by_identity(3)  # A plot may read a recent part and the whole, or those of two sessions.

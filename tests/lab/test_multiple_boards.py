@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 from ipywidgets.widgets import widget
 
-from hasim.core.cib.identity_cache import clear_identity_caches
 from hasim.lab import Board, kernel, use
 from hasim.lab.magics import shell
 from hasim.lab.panels.area import MENU_PANELS
 from hasim.session import Session
+from hasim.util.caching import clear_identity_caches
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,7 @@
 """What is derived from a timeline is computed once, and never mixed up with that of another."""
 
 from hasim import Session
-from hasim.core.cib.identity_cache import clear_identity_caches
+from hasim.util.caching import clear_identity_caches
 from hasim.views.timeline_series import build_placement
 
 

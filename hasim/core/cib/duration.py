@@ -1,7 +1,8 @@
 """Convert intervals and timeouts such as ``10s``, ``1min`` or ``PT5M`` to milliseconds."""
 
 import re
-from functools import lru_cache
+
+from hasim.util.caching import cache_by_value
 
 _PLAIN = re.compile(r"\s*([0-9]+)(?:\.[0-9]*)?\s*([a-zA-Z]*)\s*$")
 _MILLISECONDS = {
@@ -38,7 +39,7 @@ def parse_duration(text: str | None) -> int:
     return 0 if duration is None else duration
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(1024)
 def read_duration(text: str | None, limit_ms: int = _MAX_DURATION_MS) -> int | None:
     """Parse a duration as `parse_duration` does, but return None for invalid text."""
     if not text:

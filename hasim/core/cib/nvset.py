@@ -6,9 +6,9 @@ Sets with a higher score take precedence. In a tie, the later set wins. A set is
 from collections.abc import Iterable
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.rule import RuleContext, evaluate_rule
 from hasim.core.cib.score import parse_score
+from hasim.util.caching import cache_by_identity
 
 BOOTSTRAP = "cib-bootstrap-options"
 """The id of the set of cluster options that takes precedence over all others."""

@@ -2,9 +2,9 @@
 
 from collections.abc import Mapping
 from dataclasses import field
-from functools import lru_cache
 
 from hasim.core.cib.element import Element
+from hasim.util.caching import cache_by_value
 from hasim.util.value_class import value_class
 
 
@@ -66,7 +66,7 @@ class HistoryEntry:
         return _read_expected_rc(self.transition_key)
 
 
-@lru_cache(maxsize=4096)
+@cache_by_value(4096)
 def _read_expected_rc(transition_key: str) -> int:
     # A transition key has the form ACTION:TRANSITION:EXPECTED_RC:CONTROLLER.
     try:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from itertools import chain
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity, map_cached
+from hasim.util.caching import cache_by_identity, map_cached
 
 _REMEMBERED_TAGS = frozenset({"resources", "constraints", "primitive"})
 """The elements that make up most of a large configuration, and that most changes leave alone."""

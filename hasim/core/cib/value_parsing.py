@@ -1,7 +1,8 @@
 """Parse booleans and integers, and sort node names, as Pacemaker does."""
 
 import re
-from functools import lru_cache
+
+from hasim.util.caching import cache_by_value
 
 _TRUE = frozenset({"true", "on", "yes", "y", "1"})
 _FALSE = frozenset({"false", "off", "no", "n", "0"})
@@ -40,7 +41,7 @@ def is_number(text: str) -> bool:
     return text.isascii() and text.isdigit() and len(text) <= 100
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(1024)
 def parse_integer(text: str | None) -> int | None:
     """Parse the leading integer of `text`, allowing whitespace and a sign, or return None if there is none.
 
@@ -51,7 +52,7 @@ def parse_integer(text: str | None) -> int | None:
     return int(match[1][:30]) if match else None
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(1024)
 def natural_key(name: str) -> tuple[tuple[int, int, int], ...]:
     """Return a sort key for the order in which nodes are listed.
 

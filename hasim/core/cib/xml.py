@@ -8,7 +8,7 @@ from xml.parsers import expat
 
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
-from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.util.caching import cache_by_identity
 
 MAX_BYTES = 64 * 1024 * 1024
 MAX_DEPTH = 200

@@ -10,12 +10,12 @@ from functools import wraps
 from typing import Any, Final, NamedTuple
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.resource import Clone, Primitive, Resource
 from hasim.core.scheduler.version_policy import VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.util.caching import cache_by_identity
 
 MAX_DEFINITIONS: Final = 2000
 """The number of remembered primitives and instances at which all are forgotten."""

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
@@ -22,6 +21,7 @@ from hasim.core.scheduler.history.parameter_changes import get_container_host
 from hasim.core.scheduler.ordering.graph_inputs import is_eligible, is_input
 from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.transition import GraphAction, PrimitiveReference, Synapse, Transition
+from hasim.util.caching import cache_by_value
 
 if TYPE_CHECKING:
     from hasim.core.node import Node
@@ -258,7 +258,7 @@ def _build_attributes(plan: ActionPlan, action: Action, *, with_node: bool) -> M
     return dict(sorted(attributes.items()))
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def _format_meta_name(name: str) -> str:
     return "CRM_meta_" + name.replace("-", "_")
 

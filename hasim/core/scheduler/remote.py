@@ -10,10 +10,10 @@ from collections.abc import Iterator
 
 from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.node import Node, NodeKind
 from hasim.core.resource import Primitive, Resource
 from hasim.core.scheduler.working_set import WorkingSet
+from hasim.util.caching import cache_by_identity
 
 _CONNECTION = {"class": "ocf", "provider": "pacemaker", "type": "remote"}
 _INHERITED_META = {"remote-allow-migrate": "allow-migrate", "is-managed": "is-managed"}

@@ -5,10 +5,10 @@ from math import inf
 from hasim.core.cib.document import Cib
 from hasim.core.cib.duration import parse_duration, to_seconds
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.history.result_codes import is_unsurprising
 from hasim.core.scheduler.history.status import read_entry
+from hasim.util.caching import cache_by_identity, map_cached
 
 _TIMERS = ("shutdown-lock", "node-pending-timeout")
 _EXPIRIES = ("failure-timeout", "reconnect_interval")

@@ -3,7 +3,6 @@
 import re
 import stat
 from collections.abc import Collection, Iterator, Sequence
-from functools import lru_cache
 from itertools import product
 from typing import Final
 
@@ -24,6 +23,7 @@ from hasim.simulator.linux.storage.mounting import read_fstab
 from hasim.simulator.stack.corosync.conf import CorosyncConf
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.world import World
+from hasim.util.caching import cache_by_value
 
 OUTSIDE_ADDRESS: Final = "203.0.113.1"
 KEY_FILES: Final = ("/etc/corosync/authkey", "/etc/pacemaker/authkey")
@@ -198,7 +198,7 @@ def list_settings(entry: FileEntry) -> list[str]:
     return list(filter(None, lines))
 
 
-@lru_cache(maxsize=4096)
+@cache_by_value(4096)
 def _list_line_patterns(path: str) -> list[tuple[str, str]]:
     """List the (hazard kind, regular expression) pairs that match unsafe lines in the file at `path`.
 

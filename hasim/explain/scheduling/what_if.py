@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from datetime import UTC, tzinfo
 
 from hasim.core.cib import Cib, CibError
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.scheduler import Decision, schedule
 from hasim.core.scheduler.unpack.cib import charge_cluster
 from hasim.core.scheduler.version_policy import PACEMAKER_3_0, VersionPolicy
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.simulate.transition import simulate_transition
+from hasim.util.caching import cache_by_identity
 
 CibEdit = Callable[[Cib], Cib]
 

@@ -1,7 +1,6 @@
 """Queries for the resources of a session that can be killed or moved."""
 
 from dataclasses import replace
-from functools import lru_cache
 from itertools import product
 from typing import Final
 
@@ -15,6 +14,7 @@ from hasim.simulator.linux.process import Process
 from hasim.simulator.stack.faults.kill_commands import find_kill_targets
 from hasim.simulator.stack.faults.targets import find_fault_target
 from hasim.simulator.stack.status.cluster_status import unpack_cached
+from hasim.util.caching import cache_by_value
 from hasim.views import timeline_series
 from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.resource_hierarchy import list_primitives
@@ -98,7 +98,7 @@ def choose_move_target(session: Session, resource: str) -> str:
     return next((node for node in candidates if _can_force(current, resource, node)), ranked[0])
 
 
-@lru_cache(maxsize=32)
+@cache_by_value(32)
 def _can_force(current: SchedulerInput, name: str, target: str) -> bool:
     """Return whether the scheduler would obey a move that also bans a resource from where it is."""
     resource = unpack_cached(current.cib, current.now, current.timezone).resource(name)

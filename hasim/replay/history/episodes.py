@@ -30,6 +30,7 @@ from hasim.simulator.stack.settle import is_only_monitoring
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_statuses
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
+from hasim.util.caching import CACHES_ARE_ON
 
 QUIET_MS: Final = 60_000
 """A transition that follows this much silence is the work of a timer, not a part of the earlier reaction."""
@@ -457,7 +458,8 @@ def list_episodes(before: World, steps: Sequence[Step]) -> tuple[Episode, ...]:
         builder.add_step(world, step, effects)
         world = step.world
     episodes = tuple(builder.episodes)
-    if steps and not is_link_fault(steps[-1]):  # The next link fault could change the effect of this one.
+    # The next link fault could change the effect of a last one.
+    if CACHES_ARE_ON and steps and not is_link_fault(steps[-1]):
         steps[-1]._derived.update(episodes_from=before, episodes=episodes)
     return episodes
 

@@ -3,11 +3,11 @@
 from collections.abc import Collection
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.history.result_codes import ExecutionStatus, is_unsurprising
 from hasim.core.scheduler.history.status import read_entry
 from hasim.core.scheduler.unpack.cib import unpack_cluster
+from hasim.util.caching import cache_by_identity, map_cached
 
 
 @select_elements

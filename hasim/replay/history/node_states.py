@@ -18,6 +18,7 @@ from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.cluster_status import get_node_cib, read_node_state
 from hasim.simulator.stack.status.fencing_status import is_retry, list_current_operations
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
+from hasim.util.caching import CACHES_ARE_ON, make_recent_results
 
 
 class _Report(NamedTuple):
@@ -37,7 +38,7 @@ class NodeStateReader:
     """A reader that unpacks a CIB only if something has changed that the states of its nodes depend on."""
 
     def __init__(self) -> None:
-        self._unpacked: deque[_Report] = deque(maxlen=8)
+        self._unpacked: deque[_Report] = make_recent_results(8)
         self._last_read: list[tuple[Cib, _Report]] = []
         self.recheck_by = inf
         """The epoch time at which the states last read can change by themselves, as when a failure expires."""
@@ -110,7 +111,7 @@ class NodeStateReader:
         """Return the node states according to a CIB. Unpacking is slow, so a valid earlier report is reused."""
         now = int(world.now)
         for last_cib, last_report in self._last_read:
-            if last_cib is cib and last_report.is_valid_at(now):
+            if CACHES_ARE_ON and last_cib is cib and last_report.is_valid_at(now):
                 return last_report
 
         facts = extract_node_facts(cib)

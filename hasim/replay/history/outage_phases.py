@@ -14,6 +14,7 @@ from hasim.replay.history.kinds import EffectCategory
 from hasim.replay.history.record_fields import strip_instance_number
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status import records
+from hasim.util.caching import CACHES_ARE_ON
 
 PHASES: Final = ("detection", "fencing", "recovery", "waiting")
 """The phases of an outage. Where they overlap, the time counts for the first."""
@@ -252,7 +253,7 @@ def _get_lost_node(record: EventRecord) -> str:
 
 def _list_activity_changes(episode: Episode) -> list[tuple[int, str]]:
     """Return when each activity of an episode began. All of its outages share the result."""
-    if episode not in _ACTIVITY_CHANGES:
+    if not CACHES_ARE_ON or episode not in _ACTIVITY_CHANGES:
         _ACTIVITY_CHANGES[episode] = [next(run) for _, run in groupby(_list_activities(episode), itemgetter(1))]
     return _ACTIVITY_CHANGES[episode]
 

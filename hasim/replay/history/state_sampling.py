@@ -50,6 +50,7 @@ from hasim.simulator.stack.status.service_availability import (
     read_part,
     select_required_parts,
 )
+from hasim.util.caching import CACHES_ARE_ON
 from hasim.util.execution_budget import BudgetPause
 from hasim.util.garbage_collection import collect_rarely
 from hasim.util.value_class import value_class
@@ -143,6 +144,9 @@ class StateSampler:
     def __init__(self, *, logs: bool = True, services_only: bool = False) -> None:
         self._logs = logs
         self._services_only = services_only
+        self._forget()
+
+    def _forget(self) -> None:
         self._configuration: Element | None = None
         self._catalog = SampledConfiguration()
         self._has_date_rules = False
@@ -175,6 +179,8 @@ class StateSampler:
     def sample(self, world: World | Simulation) -> StateSample:
         """Return the current state. Most events change only a part of it, so the rest is reused."""
         sim = Simulation(world) if isinstance(world, World) else world
+        if not CACHES_ARE_ON:
+            self._forget()
         if self._services_only:
             self._update_catalog(sim)
         else:
@@ -283,7 +289,7 @@ class StateSampler:
 
     def sample_step(self, before: World, step: Step) -> list[StateSample]:
         """Return the distinct states during a step. If `run_step` did not sample it, it is replayed once."""
-        if step._derived.get("before") is not before:
+        if not CACHES_ARE_ON or step._derived.get("before") is not before:
             sim = _SampledWorld(before, self)
             # A command may read the logs, and writing them affects when an input exceeds its budget.
             sim.logs = isinstance(step.input.action, RunAction) or not step.settled

@@ -31,6 +31,7 @@ from hasim.simulator.linux.services.httpd import PROCESS_NAMES
 from hasim.simulator.stack import World
 from hasim.simulator.stack.status import records
 from hasim.simulator.stack.status.cluster_status import read_statuses
+from hasim.util.caching import CACHES_ARE_ON
 
 FREEZES: Final[dict[tuple[str, int], EffectKind]] = {
     ("corosync", STOP): "frozen.corosync",
@@ -56,7 +57,7 @@ def list_effects(before: World, steps: Sequence[Step]) -> list[Sequence[Effect]]
 
 def _get_step_effects(before: World, step: Step) -> Sequence[Effect]:
     """Return the effects of a step, which are cached in it."""
-    if "effects" not in step._derived:
+    if not CACHES_ARE_ON or "effects" not in step._derived:
         # By default, an effect dates from the start of the step, and is visible after its first event record.
         make_effect = partial(Effect, time=before.time, event_count=1 if step.records else None)
         found = tuple(_find_changes(before, step, make_effect))

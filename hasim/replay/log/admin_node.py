@@ -1,7 +1,6 @@
 """Selection of the node that runs the actions of a session and answers its queries."""
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.errors import UnknownNameError, VerbError, check_name
 from hasim.core.resource import Resource
 from hasim.core.scheduler.unpack.cib import unpack_cluster
@@ -10,6 +9,7 @@ from hasim.simulator.stack import World
 from hasim.simulator.stack.faults.kill_commands import index_resources
 from hasim.simulator.stack.status.cluster_status import get_current_cib, unpack_cached
 from hasim.simulator.stack.status.viewpoint import Viewpoint, find_viewpoint
+from hasim.util.caching import cache_by_identity
 
 
 def choose_viewpoint(world: World, seen_from: str | None, lang: str) -> Viewpoint | None:

@@ -1,7 +1,6 @@
 """The ``two-servers`` and ``tutorial`` scenarios: a running cluster without and with resources."""
 
 from dataclasses import replace
-from functools import lru_cache
 from math import inf
 
 from hasim.core.cib import Cib, CibError, Element
@@ -35,6 +34,7 @@ from hasim.simulator.stack.support.unsupported import reject_unsupported
 from hasim.simulator.stack.world import Simulation, World
 from hasim.simulator.tools.crm.language.draft_cib import DraftCib
 from hasim.simulator.tools.crm.language.load import load
+from hasim.util.caching import cache_by_value
 from hasim.util.execution_budget import limit_work
 
 assert every_agent
@@ -142,7 +142,7 @@ def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None =
         return _start_cluster_cached(replace(options, scenario="", cib=None, configure="", sbd=None), dc, sbd)
 
 
-@lru_cache(maxsize=8)
+@cache_by_value(8)
 def _start_cluster_cached(options: ScenarioOptions, dc: str, sbd: SbdSetup | None) -> World:
     """Provision the machines, start their daemons before the session begins, and let the cluster form."""
     dialect = options.dialect

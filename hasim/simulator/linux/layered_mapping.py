@@ -5,7 +5,7 @@ from itertools import compress
 from operator import is_not
 from typing import Any, Final, overload
 
-from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.util.caching import cache_by_identity
 
 MAX_LAYER_ITEMS: Final = 48
 """The number of changed keys above which a copy gets a base of its own."""

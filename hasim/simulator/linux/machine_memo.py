@@ -10,6 +10,7 @@ from operator import attrgetter, is_
 from hasim.simulator.linux.filesystem import FileSystem
 from hasim.simulator.linux.layered_mapping import WatchedMapping
 from hasim.simulator.linux.machine import Machine
+from hasim.util.caching import CACHES_ARE_ON
 
 _read_settings = attrgetter(*(each.name for each in fields(Machine) if each.name not in ("files", "journal", "shell")))
 
@@ -51,7 +52,7 @@ class MachineMemo[Question, Answer]:
     def _list_outdated(self, machine: Machine, questions: Mapping[str, Question]) -> set[str]:
         """Return the names of the questions that are new, are gone, or may have another answer."""
         old, earlier = self._machine, self._questions
-        if old is None or not has_same_settings(old, machine):
+        if not CACHES_ARE_ON or old is None or not has_same_settings(old, machine):
             self._answers, self._readers = {}, {}
             return set(questions)
         outdated: set[str] = set()

@@ -4,11 +4,12 @@ import re
 import struct
 from contextlib import suppress
 from datetime import datetime, tzinfo
-from functools import lru_cache
 from io import BytesIO
 from math import floor
 from unicodedata import normalize
 from zoneinfo import ZoneInfo
+
+from hasim.util.caching import cache_by_value
 
 DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
@@ -21,7 +22,7 @@ _DEFAULT_RULES = ",M3.2.0,M11.1.0"
 """The daylight saving rules that the C library assumes if ``TZ`` gives none."""
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def get_timezone(name: str) -> tzinfo:
     """Return the time zone with a name such as ``Asia/Tokyo`` or ``JST-9``; raise ValueError for an unknown one."""
     # The tzdata fallback imports the name's folders as packages, which fails in many ways.
@@ -76,7 +77,7 @@ def format_journal_time(epoch: float, name: str) -> str:
     return _format_log_time(floor(epoch), name, "02d")
 
 
-@lru_cache(maxsize=8)
+@cache_by_value(8)
 def _format_log_time(second: int, name: str, day_format: str) -> str:
     moment = to_local_time(second, name)
     return f"{MONTHS[moment.month - 1]} {moment.day:{day_format}} {moment:%H:%M:%S}"

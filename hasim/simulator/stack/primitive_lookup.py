@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Mapping
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.scheduler.transition import PrimitiveReference
+from hasim.util.caching import cache_by_identity
 
 _select_primitives = select_elements(lambda element: element.tag == "primitive")
 _select_parameter_sets = select_elements(lambda element: element.tag == "instance_attributes")

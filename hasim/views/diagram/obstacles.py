@@ -1,6 +1,5 @@
 """Why a live node does not take a stopped resource, in a few words for the node's card."""
 
-from functools import lru_cache
 from operator import attrgetter
 from typing import Final
 
@@ -9,6 +8,7 @@ from hasim.explain.causes.blockers import BlockerSearch
 from hasim.explain.scheduling.what_if import WhatIfScheduler
 from hasim.i18n import translate
 from hasim.simulator.linux.time_formats import get_timezone
+from hasim.util.caching import cache_by_value
 from hasim.views.cluster_builder import is_idle, read_conditions
 from hasim.views.session_protocol import SchedulerInput
 
@@ -26,14 +26,14 @@ def label_obstacle(source: SchedulerInput, resource: str, node: str, lang: str) 
     return _label_cause(cause, lang) if cause else ""
 
 
-@lru_cache(maxsize=4)
+@cache_by_value(4)
 def _start_search(source: SchedulerInput) -> BlockerSearch | None:
     """Return a search in the scheduler's decision, or None if there is no decision."""
     decision = WhatIfScheduler(source.cib, source.now, get_timezone(source.timezone)).try_schedule(explain=True)
     return BlockerSearch(decision) if decision else None
 
 
-@lru_cache(maxsize=128)  # Each frame and event asks for every node and every stopped service.
+@cache_by_value(128)  # Each frame and event asks for every node and every stopped service.
 def _find_obstacles(source: SchedulerInput, resource: str) -> dict[str, Cause]:
     """Return the first obstacle of a stopped primitive on each available node.
 

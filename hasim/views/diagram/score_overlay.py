@@ -13,12 +13,13 @@ from hasim.core.scores import CauseKind, ScoreCause, ScoreRecord
 from hasim.i18n import translate
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack import World
+from hasim.util.caching import make_recent_results
 from hasim.views.constraints import list_configured_ids
 from hasim.views.diagram.data import ScoreData, ScoreOverlayData
 from hasim.views.session_protocol import SchedulerInput, find_scheduler_input
 
 MAX_TERMS: Final = 3
-_RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = deque(maxlen=1)
+_RECENT: Final[deque[tuple[SchedulerInput, Decision]]] = make_recent_results(1)
 
 
 def build_score_overlay(world: World, name: str, lang: str) -> ScoreOverlayData | None:

@@ -1,7 +1,7 @@
 """Tests for the cache that is keyed by element identity."""
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
+from hasim.util.caching import cache_by_identity
 
 
 def test_result_is_computed_once_per_element() -> None:

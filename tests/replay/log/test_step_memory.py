@@ -6,8 +6,8 @@ import tracemalloc
 import pytest
 
 from hasim import Session
-from hasim.core.cib.identity_cache import clear_identity_caches
 from hasim.simulator.linux.command_history import CommandHistory
+from hasim.util.caching import clear_identity_caches
 
 
 def measure_bytes_per_step(session: Session) -> float:

@@ -5,12 +5,13 @@ The table reflects the RELAX NG schemas of Pacemaker 2.1.5. Later schemas are tr
 
 import re
 from collections.abc import Callable, Iterator
-from functools import lru_cache, partial
+from functools import partial
 
 from hasim.core.cib import Element
 from hasim.core.cib.document import Cib
 from hasim.core.cib.tree_search import search_tree
 from hasim.data import load_table
+from hasim.util.caching import cache_by_value
 
 SchemaVersion = tuple[int, int]
 _OLDEST, _NEWEST, _NEVER = (0, 0), (99, 0), (100, 0)
@@ -32,7 +33,7 @@ _ADDED = {
 _REMOVED = {("node", "normal"): (3, 0), **{("op", value): (3, 0) for value in ENUMERATIONS["op"]["requires"].split()}}
 
 
-@lru_cache(maxsize=64)
+@cache_by_value(64)
 def parse_schema_version(name: str) -> SchemaVersion:
     """Return the version of a schema such as ``pacemaker-3.9``. Other names count as newer than every release."""
     match = re.fullmatch(r"pacemaker-(\d+)\.(\d+)", name)
@@ -65,7 +66,7 @@ def find_invalid_values(root: Element, version: SchemaVersion | None) -> Iterato
         yield from _make_value_search(version)(configuration)
 
 
-@lru_cache(maxsize=4)
+@cache_by_value(4)
 def _make_value_search(version: SchemaVersion | None) -> Callable[[Element], tuple[str, ...]]:
     return search_tree(partial(_check_values, version=version))
 

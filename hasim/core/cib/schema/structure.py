@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from functools import cache
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import is_id
 from hasim.core.cib.schema.enumerations import ENUMERATIONS
 from hasim.data import load_table, split_toml
+from hasim.util.caching import cache_by_identity
 
 _VALUE_CHECKS: dict[str, Callable[[str], object]] = {
     "id": is_id,

@@ -6,12 +6,12 @@ Corresponds to `pcmk_action_t` and `order_actions` in Pacemaker.
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from hasim.core.cib import is_number
 from hasim.core.roles import Requires
 from hasim.core.scheduler.actions.flags import OPTIONAL, PSEUDO, RUNNABLE
+from hasim.util.caching import cache_by_value
 
 if TYPE_CHECKING:
     from hasim.core.cib.element import Element
@@ -112,7 +112,7 @@ class PendingOrdering:
     flags: int
 
 
-@lru_cache(maxsize=16_384)
+@cache_by_value(16_384)
 def make_key(resource: str, task: str, interval: int = 0) -> str:
     """Return the key of an operation, such as ``web_monitor_10000``."""
     return f"{resource}_{task}_{interval}"

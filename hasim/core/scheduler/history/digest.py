@@ -4,8 +4,9 @@ Corresponds to `pe__calculate_digests` in Pacemaker.
 """
 
 from collections.abc import Collection, Mapping
-from functools import lru_cache
 from hashlib import md5
+
+from hasim.util.caching import cache_by_value
 
 _EXCLUDED_ATTRIBUTES = frozenset({"id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"})
 _ESCAPES = str.maketrans(
@@ -31,7 +32,7 @@ def compute_parameter_digest(
     return _compute_digest(tuple(attributes.items()), recurring, None if only is None else tuple(only), tuple(without))
 
 
-@lru_cache(maxsize=4096)
+@cache_by_value(4096)
 def _compute_digest(
     attributes: tuple[tuple[str, str], ...], recurring: bool, only: tuple[str, ...] | None, without: tuple[str, ...]
 ) -> str:

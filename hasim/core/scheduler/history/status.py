@@ -9,7 +9,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity, map_cached
 from hasim.core.cib.status import HistoryEntry
 from hasim.core.cib.value_parsing import parse_integer
 from hasim.core.node import Node
@@ -27,6 +26,7 @@ from hasim.core.scheduler.unpack.remote_state import finalize_remote_nodes, is_r
 from hasim.core.scheduler.unpack.resources import ResourceBuilder
 from hasim.core.scheduler.working_set import RequestedAction, RequestedActionKind, ResourceHistory, WorkingSet
 from hasim.core.scores import CauseKind
+from hasim.util.caching import cache_by_identity, map_cached
 from hasim.util.value_class import value_class
 
 

@@ -8,15 +8,14 @@ Corresponds to `create_container_resource` in Pacemaker.
 """
 
 from dataclasses import dataclass, field
-from functools import lru_cache
 from ipaddress import ip_address
 
 from hasim.core.cib.edits.nvpairs import build_set
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.value_parsing import is_true, parse_integer
 from hasim.core.scheduler.remote import build_connection
+from hasim.util.caching import cache_by_identity, cache_by_value
 
 AGENTS = ("docker", "podman", "rkt")
 """The container types, which are also the names of their resource agents."""
@@ -25,7 +24,7 @@ MAX_REPLICAS = 10_000
 _REMOTE_PORT = "3121"
 _HOST_NAME = "#uname"
 """A placeholder for the host's address, used to connect to a container that has no address."""
-_reuse_element = lru_cache(maxsize=200)
+_reuse_element = cache_by_value(200)
 """An unchanged bundle yields the same elements in each run, so that their definitions are remembered."""
 
 

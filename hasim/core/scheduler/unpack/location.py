@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from hasim.core.cib.element import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.rule import RuleContext, evaluate_rule, expand_groups
 from hasim.core.cib.score import INFINITY, add, parse_score
 from hasim.core.constraints import Location, NodeScore
@@ -18,6 +17,7 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.unpack.upgrade import upgrade_location
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ResourceDiscovery, ScoreTable
+from hasim.util.caching import cache_by_identity
 from hasim.util.posix_regex import PatternError, compile_pattern
 
 _DISCOVERY = {

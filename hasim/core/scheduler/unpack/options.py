@@ -4,7 +4,6 @@ Corresponds to `unpack_config` in Pacemaker.
 """
 
 from collections.abc import Mapping
-from functools import lru_cache
 
 from hasim.core.cib.document import Cib
 from hasim.core.cib.duration import parse_duration, to_seconds
@@ -13,6 +12,7 @@ from hasim.core.cib.score import INFINITY, parse_score
 from hasim.core.cib.value_parsing import parse_boolean, parse_integer
 from hasim.core.properties import DEFAULTS, get_flag, get_property, read_properties
 from hasim.core.scheduler.working_set import ClusterOptions
+from hasim.util.caching import cache_by_value
 
 _QUORUM_POLICIES = {name: name for name in ("stop", "freeze", "ignore", "demote", "fence")} | {"suicide": "fence"}
 _PLACEMENTS = ("default", "utilization", "balanced", "minimal")
@@ -26,7 +26,7 @@ def read_options(cib: Cib, context: RuleContext) -> ClusterOptions:
     return _parse_options(tuple(values.items()), bool(had_quorum))
 
 
-@lru_cache(maxsize=64)
+@cache_by_value(64)
 def _parse_options(pairs: tuple[tuple[str, str], ...], had_quorum: bool) -> ClusterOptions:
     """Parse the cluster options. Results are cached, because the options rarely change between scheduler runs."""
     values = dict(pairs)

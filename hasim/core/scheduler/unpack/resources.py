@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from hasim.core.cib.duration import parse_duration, to_seconds
 from hasim.core.cib.element import Element
 from hasim.core.cib.errors import CibError
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.score import INFINITY, parse_score
@@ -25,6 +24,7 @@ from hasim.core.scheduler.unpack.bundle import make_bundle
 from hasim.core.scheduler.unpack.upgrade import upgrade_resource
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.core.scores import ResourceDiscovery
+from hasim.util.caching import cache_by_identity
 
 
 def expand_template(element: Element, template: Element) -> Element:
@@ -163,7 +163,7 @@ class ResourceBuilder:
     def _read_primitive(
         self, name: str, element: Element, parent: Resource | None, instance: int | None, removed: bool
     ) -> Primitive | None:
-        """Read the fields in `DEFINED_FIELDS`, which later runs reuse."""
+        """Read the fields that the definition decides, which later runs reuse."""
         expanded = self.expand(element)
         if expanded is None or _cannot_be_promoted(expanded, parent):
             return None

@@ -4,9 +4,8 @@ A packaged agent is a short script that calls hasim's model of it. The cluster c
 has been changed. Any other file is run as a shell script.
 """
 
-from functools import lru_cache
-
 from hasim.simulator.linux.filesystem import FileSystem, FileType
+from hasim.util.caching import cache_by_value
 
 OCF_ROOT = "/usr/lib/ocf"
 AGENT_DIRECTORY = f"{OCF_ROOT}/resource.d"
@@ -53,7 +52,7 @@ def read_agent_script(files: FileSystem, provider: str, type_: str) -> str:
     return "" if text == packaged else text
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def _describe_agent_file(provider: str, type_: str) -> tuple[str, str]:
     """Return the path and the packaged text of an agent's file."""
     return f"{AGENT_DIRECTORY}/{provider}/{type_}", render_agent_file(provider, type_)

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
 
 from hasim.core.cib import Dialect
 from hasim.data import read_rootfs
@@ -27,6 +26,7 @@ from hasim.simulator.linux.power import with_kernel
 from hasim.simulator.linux.process import Process
 from hasim.simulator.linux.services.unitfile import list_boot_units
 from hasim.simulator.linux.storage.disks import DISKS, PARTITIONS
+from hasim.util.caching import cache_by_value
 
 SECOND_INTERFACE = "ens34"
 _BOOT_TIME_MS = -3_600_000
@@ -72,7 +72,7 @@ def create_bare_server(
     return boot_machine(add_host_files(machine, now) if os.is_stock else machine)
 
 
-@lru_cache(maxsize=8)
+@cache_by_value(8)
 def _build_base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
     """Build the base system shared by all servers of a dialect. The result is cached because installation is slow."""
     selinux = SELinuxMode.ENFORCING if os.is_stock and os.family == "rhel" else SELinuxMode.DISABLED

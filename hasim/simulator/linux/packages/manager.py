@@ -9,13 +9,13 @@ from collections.abc import Mapping, Sequence
 from configparser import ConfigParser, Error
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
-from functools import lru_cache
 
 from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileContent, FileEntry, FileSystem
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.linux.packages.agent_files import render_program
 from hasim.simulator.linux.services.unitfile import list_enablement_links, read_unit
+from hasim.util.caching import cache_by_value
 
 REPOS = "/etc/yum.repos.d"
 RPM_MARK = "\u00ed\u00ab\u00ee\u00db"
@@ -127,7 +127,7 @@ def list_repositories(files: FileSystem) -> list[YumRepository]:
     return repositories
 
 
-@lru_cache(maxsize=64)
+@cache_by_value(64)
 def _sections(name: str, text: str) -> tuple[YumRepository, ...]:
     parser = ConfigParser(interpolation=None, strict=False, allow_no_value=True)
     try:

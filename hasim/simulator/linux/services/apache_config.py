@@ -7,11 +7,11 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
-from functools import lru_cache
 
 from hasim.core.cib import is_number
 from hasim.data import load_toml
 from hasim.simulator.linux.filesystem import FileSystem, normalize_path
+from hasim.util.caching import cache_by_value
 
 _LOCAL_ONLY = frozenset({"order", "allow", "deny", "require", "satisfy"})
 _ORDERS = frozenset({"deny,allow", "allow,deny", "mutual-failure"})
@@ -267,7 +267,7 @@ def _iter_lines(text: str) -> Iterator[tuple[int, str]]:
         pending = ""
 
 
-@lru_cache(1000)
+@cache_by_value(1000)
 def _split_words(line: str) -> tuple[str, ...]:
     """Split a directive into words, honoring quotes."""
     matches = re.findall(r"\"((?:[^\"\\]|\\.)*)\"|'((?:[^'\\]|\\.)*)'|(\S+)", line)

@@ -3,11 +3,11 @@
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import lru_cache
 
 from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileSystem, FileType
 from hasim.simulator.linux.process import SIGNALS
+from hasim.util.caching import cache_by_value
 
 LOCAL = "/etc/systemd/system"
 VENDOR = "/usr/lib/systemd/system"
@@ -132,7 +132,7 @@ def _parse_command(value: str) -> ExecCommand:
     return ExecCommand(words or ("",), "-" in marks)
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def _parse(text: str) -> Mapping[tuple[str, str], tuple[str, ...]]:
     settings: dict[tuple[str, str], tuple[str, ...]] = {}
     section = ""

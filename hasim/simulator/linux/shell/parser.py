@@ -3,11 +3,11 @@
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from functools import lru_cache
 
 from hasim.simulator.linux.shell import syntax_tree, word_parser
 from hasim.simulator.linux.shell.conditions import BINARY, UNARY
 from hasim.simulator.linux.shell.tokens import REDIRECTIONS, ShellTokenReader
+from hasim.util.caching import cache_by_value
 from hasim.util.execution_budget import enter_nested, isolate_execution
 
 
@@ -106,7 +106,7 @@ def parse_lines(text: str) -> Iterator[syntax_tree.CommandList]:
         raise error.with_traceback(None)
 
 
-@lru_cache(maxsize=32)
+@cache_by_value(32)
 def _parse_script(text: str) -> tuple[tuple[syntax_tree.CommandList, ...], Exception | None]:
     """Return the lines of a script up to the first error, and that error."""
     lines: list[syntax_tree.CommandList] = []

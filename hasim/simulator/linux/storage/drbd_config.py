@@ -4,11 +4,11 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
-from functools import lru_cache
 
 from hasim.core.cib import is_number
 from hasim.simulator.linux.filesystem import FileSystem, get_parent, normalize_path
 from hasim.simulator.linux.machine import Machine
+from hasim.util.caching import cache_by_value
 
 MAIN_FILE = "/etc/drbd.conf"
 DEFAULT_INCLUDES = 'include "drbd.d/global_common.conf";\ninclude "drbd.d/*.res";\n'
@@ -72,7 +72,7 @@ class DrbdResource:
         return self.options.get("allow-two-primaries") == "yes"
 
 
-@lru_cache(maxsize=64)
+@cache_by_value(64)
 def parse_config(text: str, path: str) -> tuple[Statement, ...]:
     r"""Parse the text of one configuration file.
 

@@ -21,6 +21,7 @@ from hasim.simulator.stack.agents import (
 from hasim.simulator.stack.agents.ocf import ERROR, NOT_RUNNING, OK
 from hasim.simulator.stack.agents.status_page import fetch_page, has_match, observe_failure
 from hasim.simulator.stack.observation import Observation, summarize_errors
+from hasim.util.caching import CACHES_ARE_ON
 
 _DIRECTIVE = re.compile(
     r"^[ \t]*(ServerRoot|PidFile|Include(?:Optional)?)\s+\"?([^\"\s]+)", re.IGNORECASE | re.MULTILINE
@@ -49,7 +50,8 @@ def find_pid_file(machine: Machine, config: str) -> str:
         # Changes in the volatile directories can be ignored only if no part of the configuration is there.
         is_volatile = any(f"{_resolve(machine, source)}/".startswith(_VOLATILE_DIRECTORIES) for source in sources)
         ignored = () if is_volatile else _VOLATILE_DIRECTORIES
-    _cache[key] = machine.files, ignored, path
+    if CACHES_ARE_ON:
+        _cache[key] = machine.files, ignored, path
     return path
 
 

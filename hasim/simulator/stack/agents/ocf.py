@@ -1,8 +1,7 @@
 """Exit statuses of the OCF resource agent API."""
 
-from functools import lru_cache
-
 from hasim.data import load_table
+from hasim.util.caching import cache_by_value
 
 OK = 0
 ERROR = 1
@@ -21,7 +20,7 @@ EXIT_REASON_PREFIX = "ocf-exit-reason:"
 """Marks the exit reason in the standard error of an agent."""
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def find_result_text(number: int, *tables: str) -> str | None:
     """Return the text for an exit or execution status from the first table of ``data/results.toml`` that has one."""
     texts = (load_table("results", table).get(str(number)) for table in tables)

@@ -1,10 +1,10 @@
 """The node attribute in which an agent publishes its promotion score, as ``crm_attribute --promotion`` does."""
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.stack.agents import AgentCall
 from hasim.simulator.stack.daemons import attributes
 from hasim.simulator.stack.remote.router_node import find_router_node
+from hasim.util.caching import cache_by_identity
 
 
 def set_promotion_score(call: AgentCall, score: str | None) -> None:

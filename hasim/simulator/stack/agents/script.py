@@ -37,6 +37,7 @@ from hasim.simulator.stack.daemons.daemon_log import log_pacemaker
 from hasim.simulator.stack.daemons.daemon_state import NodeDaemonStates, OperationRequest
 from hasim.simulator.stack.daemons.pacemakerd import daemon_name
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import make_recent_results
 from hasim.util.execution_budget import charge, charge_work
 
 _RUNNING, _ENDLESS = "script running", "script endless"
@@ -234,7 +235,7 @@ def is_crash_overlooked(machine: Machine, parameters: Mapping[str, str]) -> bool
     return _has_lost_process(machine, parameters) and _query_status(machine, parameters) in (OK, PROMOTED)
 
 
-_recent_runs: deque[tuple[ScriptCommand, Machine, ScriptRun]] = deque(maxlen=64)
+_recent_runs: deque[tuple[ScriptCommand, Machine, ScriptRun]] = make_recent_results(64)
 
 
 def _run_on_copy(machine: Machine, command: ScriptCommand) -> ScriptRun:

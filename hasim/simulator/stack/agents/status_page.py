@@ -1,12 +1,11 @@
 """HTTP requests that web server agents use to check a status page."""
 
-from functools import lru_cache
-
 from hasim.core.cib import is_number
 from hasim.simulator.linux.network.reachability import accept_connection, resolve
 from hasim.simulator.linux.services.httpd import HttpRequest, HttpResponse
 from hasim.simulator.stack.observation import Observation
 from hasim.simulator.stack.world import Simulation
+from hasim.util.caching import cache_by_value
 from hasim.util.posix_regex import PosixRegex, compile_pattern
 from hasim.util.posix_regex_parser import EGREP, PatternError
 
@@ -62,6 +61,6 @@ def has_match(response: HttpResponse | None, pattern: str) -> bool:
     return any(map(regex.is_found_in, reversed(response.body.splitlines())))
 
 
-@lru_cache(maxsize=16)
+@cache_by_value(16)
 def _compile(pattern: str) -> PosixRegex:
     return compile_pattern(pattern, EGREP, ignore_case=True)

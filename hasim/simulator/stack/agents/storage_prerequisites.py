@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
@@ -28,6 +27,7 @@ from hasim.simulator.stack.primitive_lookup import (
     read_parameters,
 )
 from hasim.simulator.stack.status.cluster_status import find_node_rules, read_node_parameters
+from hasim.util.caching import cache_by_identity
 
 PATH_PARAMETERS: Final = frozenset(
     {

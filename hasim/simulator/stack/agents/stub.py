@@ -9,10 +9,8 @@ a monitoring agent publishes its node attribute (see :mod:`~hasim.simulator.stac
 
 from collections.abc import Mapping
 from dataclasses import replace
-from functools import lru_cache
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import parse_score
 from hasim.core.cib.value_parsing import is_true
 from hasim.core.scheduler.unpack.bundle_config import read_bundle
@@ -38,6 +36,7 @@ from hasim.simulator.stack.agents.validation import iter_failed_rules, merge_val
 from hasim.simulator.stack.daemons import attributes
 from hasim.simulator.stack.remote.guest import GUEST_SPEC_KEY, read_container_spec, read_guest_spec
 from hasim.simulator.stack.remote.router_node import find_router_node
+from hasim.util.caching import cache_by_identity, cache_by_value
 
 CHECK_MS, START_MS, STOP_MS, ROLE_CHANGE_MS = 50, 500, 300, 200
 RETRY_INTERVAL_MS = 1000
@@ -52,7 +51,7 @@ def get_pid_file(resource: str) -> str:
     return f"{PID_DIRECTORY}/{resource}.pid"
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def can_promote(provider: str | None, type_: str) -> bool:
     """Return False if an OCF agent is known to have no promote action."""
     name = f"ocf:{provider}:{type_}"

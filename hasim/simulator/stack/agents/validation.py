@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from functools import cache, lru_cache
+from functools import cache
 
 from hasim.core.cib.value_parsing import is_true
 from hasim.data import load_table
@@ -13,6 +13,7 @@ from hasim.simulator.linux.filesystem import get_parent, normalize_path
 from hasim.simulator.linux.machine import Machine
 from hasim.simulator.stack.agents.ocf import NOT_CONFIGURED
 from hasim.simulator.stack.observation import Observation
+from hasim.util.caching import cache_by_value
 
 _PROGRAM_DIRECTORIES = ("/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin")
 
@@ -54,7 +55,7 @@ def load_rules(name: str) -> tuple[CheckRule, ...]:
     return tuple(CheckRule(**rule) for rule in load_table("agent_checks", name)["rules"])
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(1024)
 def list_rules(name: str, action: str) -> tuple[CheckRule, ...]:
     """Return the rules in an agent's table that concern an action."""
     rules = (rule for rule in load_rules(name) if action not in rule.skip)

@@ -19,6 +19,7 @@ from hasim.core.scheduler.working_set import WorkingSet
 from hasim.simulator.linux.time_formats import get_timezone
 from hasim.simulator.stack.daemons.scheduler_log import DecisionLog, choose_input_series, format_decision
 from hasim.simulator.stack.world import Simulation
+from hasim.util.caching import CACHES_ARE_ON
 
 MAX_ENTRIES: Final = 64
 """The maximum number of cached decisions."""
@@ -62,7 +63,7 @@ _cache: dict[tuple[tuple[int, int, int], int, str, Dialect], tuple[Cib, Decision
 def schedule_cached(sim: Simulation, cib: Cib, now: int) -> DecisionReport:
     """Run the scheduler for a time in epoch seconds, unless a recent run had the same input."""
     key = cib.version, now, sim.timezone, sim.dialect
-    if cached := _cache.get(key):
+    if CACHES_ARE_ON and (cached := _cache.get(key)):
         cached_cib, report = cached
         if (report.log is not None or not sim.logs) and cached_cib == cib:  # Different CIBs can have the same version.
             charge_run(report.cluster_size)  # The work that is counted must not depend on earlier sessions.

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
-from functools import lru_cache
 from sys import intern
 from types import MappingProxyType
 
@@ -19,6 +18,7 @@ from hasim.simulator.stack.daemons.daemon_state import OperationRequest, set_con
 from hasim.simulator.stack.daemons.executor import CANCELED, OperationResult
 from hasim.simulator.stack.remote.router_node import find_router_node
 from hasim.simulator.stack.world import Simulation
+from hasim.util.caching import cache_by_value
 
 PENDING_RC = 193
 """The exit status that is recorded for an operation that has not ended."""
@@ -105,7 +105,7 @@ def _compute_partial_digests(sim: Simulation, node: str, request: OperationReque
     return _compute_restart_digest(request, restart_names) | _compute_secure_digest(request, secret_names)
 
 
-@lru_cache(maxsize=256)
+@cache_by_value(256)
 def _classify_parameters(
     declared_names: tuple[str, ...], reloadable: frozenset[str] | None
 ) -> tuple[tuple[str, ...] | None, tuple[str, ...]]:

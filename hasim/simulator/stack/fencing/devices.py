@@ -8,11 +8,9 @@ import hashlib
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import lru_cache
 
 from hasim.core.cib import INFINITY, Cib, Element, is_number
 from hasim.core.cib.duration import parse_duration
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import add
 from hasim.core.cib.tree_search import select_elements
 from hasim.core.resource import Primitive
@@ -34,6 +32,7 @@ from hasim.simulator.stack.fencing.agents import (
 from hasim.simulator.stack.fencing.state import FenceAttempt, FenceOperation, list_fencers
 from hasim.simulator.stack.fencing.stubs import find_fence_agent
 from hasim.simulator.stack.world import Simulation
+from hasim.util.caching import cache_by_identity, cache_by_value
 from hasim.util.posix_regex import PatternError, compile_pattern
 
 
@@ -188,7 +187,7 @@ class _ConfigurationKey:
         return isinstance(other, _ConfigurationKey) and other.identity == self.identity
 
 
-@lru_cache(maxsize=32)
+@cache_by_value(32)
 def _read_devices_cached(
     key: _ConfigurationKey, now: int, timezone: str, stub_agents: frozenset[str]
 ) -> tuple[FenceDevice, ...]:

@@ -2,15 +2,11 @@
 
 import json
 import zlib
-from collections import deque
 from collections.abc import Callable, Mapping, Sequence
-from copy import deepcopy
 from dataclasses import dataclass, field
-from functools import lru_cache
 from typing import NamedTuple
 
 from hasim.core.cib import INFINITY, Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.score import format_score
@@ -40,6 +36,7 @@ from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.support.settings import SettingSupport, SettingUse, find_unsimulated_settings
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import cache_by_identity, cache_by_value
 
 Table = dict[str, dict[str, str]]
 _MAX_REMEMBERED_MACHINES = 64
@@ -154,7 +151,7 @@ class _StatusKey:
         return other.cib is self.cib and (other.now, other.timezone) == (self.now, self.timezone)
 
 
-@lru_cache(maxsize=4)
+@cache_by_value(4)
 def _unpack(key: _StatusKey) -> WorkingSet:
     return unpack_cluster(key.cib, key.now, zone=get_timezone(key.timezone))
 
@@ -164,7 +161,7 @@ def unpack_cached(cib: Cib, now: int, timezone: str = "UTC") -> WorkingSet:
     return _unpack(_StatusKey(cib, now, timezone))
 
 
-@lru_cache(maxsize=64)
+@cache_by_value(64)
 def _build_status(key: _StatusKey) -> ClusterStatus:
     """Summarize the unpacked CIB, merging the instances of a clone under the ID of their primitive."""
     cib = key.cib
@@ -175,7 +172,7 @@ def _build_status(key: _StatusKey) -> ClusterStatus:
     for leaf in cluster.leaves():
         if leaf.configured_id in resources:
             resources[leaf.configured_id] |= _read_roles(leaf)
-    attributes, failcounts = deepcopy(_read_transient_attributes(cib))  # The caller may change them.
+    attributes, failcounts = _read_transient_attributes(cib)
     nodes = {node.name: read_node_state(node) for node in cluster.nodes}
     busy = [leaf for leaf in cluster.leaves() if leaf.pending_task and leaf.pending_task != "monitor"]
     changing = frozenset((leaf.configured_id, node.name) for leaf in busy for node in leaf.active_on)
@@ -297,19 +294,12 @@ def read_parameters_by_node(
     }
 
 
-_LAST_RUNNING: deque[tuple[World, dict[str, list[str]]]] = deque(maxlen=1)
-
-
 def find_running(world: World) -> dict[str, list[str]]:
     """Map each configured primitive to the nodes on which it is actually running, regardless of the CIB status."""
-    # The checksum and the first animation frame both need this result. Worlds are unhashable, so compare by identity.
-    running = next((result for cached, result in tuple(_LAST_RUNNING) if cached is world), None)
-    if running is None:
-        running = _find_running(world)
-        _LAST_RUNNING.append((world, running))
-    return {name: list(nodes) for name, nodes in running.items()}
+    return {name: list(nodes) for name, nodes in _find_running(world).items()}
 
 
+@cache_by_identity(1)  # The checksum and the first animation frame both need this result.
 def _find_running(world: World) -> dict[str, list[str]]:
     cib = get_current_cib(world)
     if cib is None:
@@ -356,7 +346,7 @@ def _list_checks(world: World, cib: Cib) -> dict[str, _RunningCheck]:
     return known[world.stub_agents]
 
 
-@lru_cache(maxsize=_MAX_REMEMBERED_MACHINES)
+@cache_by_value(_MAX_REMEMBERED_MACHINES)
 def _get_memo(node: str) -> MachineMemo[_RunningCheck, bool]:
     return MachineMemo(_passes_check)
 

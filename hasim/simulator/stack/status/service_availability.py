@@ -33,6 +33,7 @@ from hasim.simulator.stack.status.cluster_status import (
     unpack_cached,
 )
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import make_recent_results
 from hasim.util.value_class import value_class
 
 CLIENT_ADDRESS: Final = "192.168.0.10"
@@ -65,7 +66,7 @@ WEB_AGENT_PREFIXES: Final = ("apache", "httpd", "nginx", "haproxy")
 """The name prefixes of agent types whose programs have simulated sockets."""
 SERVER_AGENT_PREFIXES: Final = (*WEB_AGENT_PREFIXES, "lighttpd", "tomcat", "squid", "nfsserver", "oralsnr")
 """The name prefixes of agent types, other than databases, whose programs accept connections from clients."""
-_LAST_WEBSITE: deque[tuple[Element, Website | None]] = deque(maxlen=1)
+_LAST_WEBSITE: deque[tuple[Element, Website | None]] = make_recent_results(1)
 
 
 class ServicePartKind(StrEnum):

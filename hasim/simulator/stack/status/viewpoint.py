@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 
 from hasim.core.cib import Cib
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.i18n import translate
 from hasim.simulator.stack.status.cluster_nodes import list_cluster_nodes
 from hasim.simulator.stack.world import Simulation, World
+from hasim.util.caching import cache_by_identity
 
 
 @dataclass(frozen=True, slots=True)

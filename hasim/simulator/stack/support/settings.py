@@ -13,7 +13,6 @@ from typing import Final
 from hasim.core.cib import Cib, Element
 from hasim.core.cib.document import put_child
 from hasim.core.cib.duration import read_duration
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.tree_search import select_elements
@@ -21,6 +20,7 @@ from hasim.core.cib.value_parsing import parse_boolean
 from hasim.core.properties import OLDER_NAMES
 from hasim.data import load_toml
 from hasim.i18n import translate
+from hasim.util.caching import cache_by_identity
 from hasim.util.value_class import value_class
 
 

@@ -16,12 +16,12 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from hasim.core.cib import Cib, Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.score import format_score, parse_score
 from hasim.core.cib.tree_search import search_tree
 from hasim.core.cib.value_parsing import is_true, parse_boolean
 from hasim.core.scheduler.unpack.resources import RESOURCE_TAGS
 from hasim.simulator.tools.crm.language.normalize import normalize_element
+from hasim.util.caching import cache_by_identity
 
 SET_TAGS = ("cluster_property_set", "instance_attributes", "meta_attributes", "utilization")
 _TAGS_WITH_IGNORED_IDS = frozenset(

@@ -6,12 +6,13 @@ element of the section, which the checker reports as extra content.
 """
 
 from collections.abc import Callable, Iterator
-from functools import lru_cache, partial
+from functools import partial
 
 from hasim.core.cib import Cib, Element, write_xml
 from hasim.core.cib.schema.enumerations import list_allowed_values
 from hasim.core.cib.tree_search import search_tree
 from hasim.simulator.tools.crm.language.schema import CibSchema
+from hasim.util.caching import cache_by_value
 
 _MEMBERS = {"group": ("primitive",), "clone": ("primitive", "group"), "master": ("primitive", "group")}
 _BOOLEAN = ("true", "false", "1", "0")
@@ -30,7 +31,7 @@ def format_schema_errors(cib: Cib) -> list[str]:
     return []
 
 
-@lru_cache(maxsize=4)
+@cache_by_value(4)
 def _make_error_search(schema: CibSchema) -> Callable[[Element], tuple[Fault, ...]]:
     return search_tree(partial(_find_errors, schema=schema))
 

@@ -4,7 +4,6 @@ from collections.abc import Callable
 from functools import wraps
 
 from hasim.core.cib import Element, write_xml
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.core.cib.xml import round_trip_value
 from hasim.simulator.tools.crm.language.object_kinds import (
     BY_TAG,
@@ -13,6 +12,7 @@ from hasim.simulator.tools.crm.language.object_kinds import (
     CONTAINER_TAGS,
     DEFAULTS_TAGS,
 )
+from hasim.util.caching import cache_by_identity
 
 _DEFAULTS = {
     "node": {"type": "normal"},

@@ -6,7 +6,6 @@ An object is shown as XML if its statement would not parse back to the same elem
 from collections.abc import Iterable
 
 from hasim.core.cib import Element
-from hasim.core.cib.identity_cache import cache_by_identity
 from hasim.simulator.tools.crm.language.agents import find_providers
 from hasim.simulator.tools.crm.language.constraint_references import resolve_members, resolve_set_ids
 from hasim.simulator.tools.crm.language.diagnostics import DiagnosticList
@@ -25,6 +24,7 @@ from hasim.simulator.tools.crm.language.parser.cursor import ParseContext, State
 from hasim.simulator.tools.crm.language.parser.statement import parse_line
 from hasim.simulator.tools.crm.language.parser.tokenizer import QuoteError, split_logical_lines
 from hasim.simulator.tools.crm.language.schema import CibSchema
+from hasim.util.caching import cache_by_identity
 
 
 def sort_for_display(objects: Iterable[CibObject]) -> list[CibObject]:
