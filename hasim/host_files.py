@@ -168,7 +168,7 @@ def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = (), allowed_
     check_output_path(path, sources)
     allowed_mode &= read_allowed_mode(sources)
     try:
-        if _is_stream(path):
+        if is_stream(path):
             with open(path, "ab") as file:
                 file.write(data)
         else:
@@ -178,7 +178,7 @@ def write_bytes(path: str, data: bytes, *, sources: Iterable[str] = (), allowed_
         raise
 
 
-def _is_stream(path: str) -> bool:
+def is_stream(path: str) -> bool:
     """Return whether a path must be opened instead of replaced."""
     if _DESCRIPTOR_PATH.fullmatch(path) or path.endswith(("/", os.sep)):
         return True
@@ -235,7 +235,7 @@ def append_text(path: str, text: str) -> None:
 
     The file is not synced: the data survives the process, but not necessarily a power failure.
     """
-    data = compress(_encode_text(text), "" if _is_stream(path) else _choose_compression(path))
+    data = compress(_encode_text(text), "" if is_stream(path) else _choose_compression(path))
     with Path(path).open("ab", buffering=0) as file:
         if file.write(data) != len(data):
             raise OSError(errno.EIO, "the file could be written only in part", path)

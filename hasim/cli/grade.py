@@ -1,12 +1,15 @@
 """``hasim grade``: grade the notebooks and session files of a class."""
 
+import csv
 import os
 import sys
 from argparse import ArgumentTypeError, Namespace
-from collections.abc import Collection
-from contextlib import suppress
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
+from io import StringIO
 from pathlib import Path
+from typing import NamedTuple
 
 from hasim.cli.arguments import CommandParser, make_number_type
 from hasim.cli.console import (
@@ -15,35 +18,44 @@ from hasim.cli.console import (
     escape_control_characters,
     print_error,
     report_read_errors,
-    report_write_errors,
     show_progress,
     use_utf8_output,
 )
-from hasim.cli.grade_upload import Upload, check_assignment
+from hasim.cli.grade_outputs import (
+    Output,
+    Replacement,
+    list_backups,
+    plan_feedback,
+    plan_report,
+    plan_table,
+    write_outputs,
+)
+from hasim.cli.grade_upload import Upload, check_upload_options
 from hasim.cli.output_files import check_output
 from hasim.cli.own_exercises import add_exercises_option, check_options
 from hasim.course.grading.assignment import CPU_SECONDS, NO_LESSONS, GradingOptions, parse_lessons
 from hasim.course.grading.autograde import GradeStatus
 from hasim.course.grading.exercise_file import find_compiled_file
-from hasim.course.grading.feedback_pages import format_page_mark, name_pages, render_feedback, translate_grades
+from hasim.course.grading.feedback_pages import render_feedback, translate_grades
+from hasim.course.grading.former_tasks import FormerTasks
 from hasim.course.grading.gradebook import (
     BOM,
     LearnerGrades,
     format_gradebook,
-    list_dropped_learners,
     list_notices,
     list_warnings,
     summarize_learning_gain,
 )
+from hasim.course.grading.gradebook_edits import review_gradebook
+from hasim.course.grading.records import Record, read_record
 from hasim.course.grading.report import ClassReport
 from hasim.course.grading.roster import Roster, read_roster
 from hasim.course.grading.runner import grade_class
+from hasim.course.grading.scores import Scores, add_aliases, add_former_names, build_scores
 from hasim.course.grading.submissions import ClassSubmissions, find_submissions
 from hasim.course.grading.submitted_files import get_file_kind
-from hasim.course.grading.tables import parse_table, read_table
 from hasim.course.grading.workers import TIMEOUT_FACTOR
 from hasim.course.lessons.registry import PRACTICE_EXAM
-from hasim.host_files import read_allowed_mode, read_bytes, write_text
 from hasim.i18n import translate
 
 EXAMPLES = (
@@ -55,6 +67,15 @@ EXAMPLES = (
 )
 
 
+class _OutputPaths(NamedTuple):
+    """Where the outputs go. The path of one that is not written is ""."""
+
+    gradebook: str
+    report: str
+    feedback: str
+    upload: str
+
+
 def add_arguments(parser: CommandParser) -> None:
     """Define the arguments of the command."""
     parser.add_argument("paths", metavar="PATH", nargs="+", help="a folder, zip archive, or file with learners' work")
@@ -63,6 +84,9 @@ def add_arguments(parser: CommandParser) -> None:
     )
     parser.add_argument("--encoding", metavar="NAME", default="", help="the roster's encoding, such as cp932")
     parser.add_argument("--assignment", metavar="NAME", help="the assignment in a Canvas export that gets the grades")
+    parser.add_argument(
+        "--upload-all", action="store_true", help="also upload the grades of learners who have a mark or are excused"
+    )
     parser.add_argument(
         "--lessons",
         metavar="NUMBERS",
@@ -78,7 +102,9 @@ def add_arguments(parser: CommandParser) -> None:
     )
     add_exercises_option(parser)
     parser.add_argument("-o", "--output", metavar="FILE", help="output file (default: standard output)")
-    parser.add_argument("--replace", action="store_true", help="write the output even if it loses grades that it has")
+    parser.add_argument(
+        "--replace", action="store_true", help="replace files even if edits or points are lost, and keep backups"
+    )
     parser.add_argument(
         "--report", metavar="FILE", help="HTML class report (default: NAME.html if the output is NAME.csv)"
     )
@@ -87,7 +113,7 @@ def add_arguments(parser: CommandParser) -> None:
     )
     parser.add_language_option()
     statuses = "exit status: 0 all work graded, 2 a file has no owner or some work could not be graded"
-    statuses += ", 73 the output would lose grades or cannot be written"
+    statuses += ", 73 an output would lose edits or points, or cannot be written"
     parser.epilog = f"{statuses}\n\n{parser.epilog}"
 
 
@@ -104,43 +130,59 @@ def run(args: Namespace) -> ExitStatus:
     options = GradingOptions(exam, args.lang, args.seconds, tuple(args.exercises), args.lessons)
     check_options(options)
     roster = _load_roster(args)
-    check_assignment(args, roster)
-    report_path = args.report or _derive_path(args.output, ".html")
-    feedback_folder = args.feedback or _derive_path(args.output, "-feedback")
-    upload_path = _derive_path(args.output, "-upload.csv") if roster and roster.system else ""
-    found = _collect_submissions(args, roster, [args.output, report_path, feedback_folder, upload_path])
+    check_upload_options(args, roster)
+    paths = _choose_paths(args, roster)
+    record = read_record(paths.gradebook) if paths.gradebook else None
+    earlier = record.scores if record else ()
+    if roster:
+        roster = replace(roster, entries=add_aliases(roster.entries, earlier))
+    found = _collect_submissions(args, roster, list(paths))
     roster = _describe_learners(args, roster, found)
     sources = list({str(path) for submission in found.submissions for path in submission.files})
     sources += _list_own_inputs(args)
-    _check_outputs([args.output, report_path, upload_path], sources)
+    _check_outputs([paths.gradebook, paths.report, paths.upload], sources)
     with show_progress("Grading") as progress:
         learners = grade_class(found.submissions, options, progress)
     report = ClassReport(learners, options)
     status = _report_problems(found, learners, args.lang)
     if summary := summarize_learning_gain(learners, args.lang):
         print(summary, file=sys.stderr)
-    gradebook = format_gradebook(learners, report.max_points, args.lang)
-    if args.output and not args.replace:
-        _refuse_dropped_grades(gradebook, args.output, args.lang)
-    if not _write_gradebook(gradebook, args.output, sources):
-        return ExitStatus.CANNOT_WRITE
-    if roster:
-        upload = Upload(roster, options, upload_path, args.assignment)
-        upload.write(learners, report.max_points, sources, has_unowned=bool(found.unowned))
-    if report_path:
-        with report_write_errors(report_path):
-            write_text(report_path, report.to_html(), sources=sources)
-        print(translate("class_report.written", args.lang, path=report_path), file=sys.stderr)
-    elif sys.stderr.isatty():
-        print(translate("class_report.offer", args.lang), file=sys.stderr)
-    if feedback_folder:
-        with show_progress("Translating feedback") as progress:
-            translated = translate_grades(found.submissions, learners, options, progress)
+    scores = [build_scores(learner, ids, report.max_points) for learner, ids in zip(learners, found.ids, strict=True)]
+    scores = add_former_names(scores, earlier)
+    gradebook = _plan_gradebook(
+        paths.gradebook, format_gradebook(learners, report.max_points, args.lang), scores, args.lang
+    )
+    others = []
+    upload = Upload(args, roster, options, paths.upload) if roster else None
+    if upload:
+        upload.choose_rows(scores, report.max_points, has_unowned=bool(found.unowned))
+        others += upload.plan(gradebook.review.scores, scores)
+    if paths.report:
+        others.append(plan_report(paths.report, report.to_html(), scores, args.lang))
+    if paths.feedback:
+        pages = _render_pages(found, learners, options, report.max_points)
         # A folder that the instructor has named may have the pages of another gradebook.
         is_shared = bool(args.feedback) and not args.replace
-        _write_feedback(translated, report.max_points, feedback_folder, sources, is_shared=is_shared)
-        print(translate("feedback_page.written", args.lang, path=feedback_folder), file=sys.stderr)
+        others += plan_feedback(paths.feedback, pages, scores, args.lang, is_shared=is_shared)
+    replacement = Replacement([gradebook, *others], scores, FormerTasks(options).renamed, args.lang)
+    if not args.replace:
+        replacement.refuse_losses()
+    replacement.back_up(also=paths.gradebook if args.replace else "")
+    if not _write_gradebook(gradebook, sources):
+        return ExitStatus.CANNOT_WRITE
+    replacement.print_changes()
+    write_outputs(others, sources)
+    _print_results(paths, upload, args.lang)
     return status
+
+
+def _choose_paths(args: Namespace, roster: Roster | None) -> _OutputPaths:
+    return _OutputPaths(
+        args.output or "",
+        args.report or _derive_path(args.output, ".html"),
+        args.feedback or _derive_path(args.output, "-feedback"),
+        _derive_path(args.output, "-upload.csv") if roster and roster.system else "",
+    )
 
 
 def _derive_path(output: str | None, ending: str) -> str:
@@ -178,6 +220,7 @@ def _collect_submissions(args: Namespace, roster: Roster | None, outputs: list[s
     """Read the work of the class. The instructor's inputs and outputs may be in the class folder."""
     # A file that could hold work stays an input, which no output may overwrite.
     exclude = _list_own_inputs(args) + [path for path in outputs if path and not get_file_kind(Path(path).name)]
+    exclude += list_backups(outputs)
     found = find_submissions(args.paths, args.lang, roster=roster.entries if roster else (), exclude=exclude)
     if not found.submissions:
         problem = "no notebooks, session files, or learner folders found"
@@ -207,62 +250,40 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
     return ExitStatus.INCONCLUSIVE if warnings or found.unowned or found.possible_groups else ExitStatus.OK
 
 
-def _refuse_dropped_grades(gradebook: str, path: str, lang: str) -> None:
-    """Raise a CommandError if the file at `path` has a grade that the new gradebook lacks."""
-    earlier: list[list[str]] = []
-    if os.path.isfile(path):
-        with suppress(OSError, ValueError):  # It is no gradebook.
-            earlier, _ = read_table(path)
-    if names := list_dropped_learners(earlier, parse_table(gradebook)):
-        message = translate("grade.would-drop", lang, path=path, names="; ".join(names))
-        raise CommandError(message, ExitStatus.CANNOT_WRITE)
+def _plan_gradebook(path: str, text: str, scores: Sequence[Scores], lang: str) -> Output:
+    record = Record(scores, list(csv.reader(StringIO(text.removeprefix(BOM)))))
+    return plan_table(path, text, record, partial(review_gradebook, new=record, lang=lang), lang)
 
 
-def _write_feedback(
-    learners: list[tuple[LearnerGrades, str]],
-    max_points: dict[str, int],
-    folder: str,
-    sources: list[str],
-    *,
-    is_shared: bool,
-) -> None:
-    """Write the pages. In a folder that `is_shared`, a page is replaced only by one with grades."""
-    names = list(name_pages(learner.name for learner, _ in learners))
-    with report_write_errors(folder):
-        os.makedirs(folder, exist_ok=True)
-        if not is_shared:
-            _remove_old_pages(Path(folder), set(names))
-    # Comparing every page with every source would take quadratic time.
-    allowed_mode = read_allowed_mode(sources)
-    real_sources = set(map(os.path.realpath, sources))
-    for name, (learner, lang) in zip(names, learners, strict=True):
-        path = os.path.join(folder, name)
-        if is_shared and not learner.grades and os.path.exists(path):
-            continue
-        with report_write_errors(path):
-            page = f"{render_feedback(learner, max_points, lang)}\n{format_page_mark(name)}"
-            write_text(path, page, sources=real_sources & {os.path.realpath(path)}, allowed_mode=allowed_mode)
+def _render_pages(
+    found: ClassSubmissions, learners: list[LearnerGrades], options: GradingOptions, max_points: dict[str, int]
+) -> list[str]:
+    """Return each learner's feedback, in their own language."""
+    with show_progress("Translating feedback") as progress:
+        translated = translate_grades(found.submissions, learners, options, progress)
+    return [render_feedback(learner, max_points, lang) for learner, lang in translated]
 
 
-def _remove_old_pages(folder: Path, kept: Collection[str]) -> None:
-    """Remove the other pages that an earlier run wrote. A page that the instructor has renamed stays."""
-    for path in folder.glob("*.html"):
-        content = b""
-        if path.name not in kept:
-            with suppress(OSError):
-                content = read_bytes(str(path), regular_only=True)
-        if content.endswith(format_page_mark(path.name).encode(errors="replace")):
-            path.unlink()
+def _print_results(paths: _OutputPaths, upload: Upload | None, lang: str) -> None:
+    if upload:
+        upload.print_result()
+    if paths.report:
+        print(translate("class_report.written", lang, path=paths.report), file=sys.stderr)
+    elif sys.stderr.isatty():
+        print(translate("class_report.offer", lang), file=sys.stderr)
+    if paths.feedback:
+        print(translate("feedback_page.written", lang, path=paths.feedback), file=sys.stderr)
 
 
-def _write_gradebook(text: str, path: str | None, sources: list[str]) -> bool:
+def _write_gradebook(gradebook: Output, sources: list[str]) -> bool:
     """Write or print the gradebook, and return whether it went where the user wanted."""
-    if path:
+    if gradebook.path:
         try:
-            write_text(path, text, sources=sources)
+            write_outputs([gradebook], sources)
             return True
-        except OSError as error:
-            print_error(f"{path}: {error.strerror or error}; printing the table instead")
+        except CommandError as error:
+            print_error(f"{error}; printing the table instead")
+    text = gradebook.text or ""
     use_utf8_output()
     print(text.removeprefix(BOM) if sys.stdout.isatty() else text, end="")
-    return not path
+    return not gradebook.path

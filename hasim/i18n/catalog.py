@@ -25,6 +25,11 @@ class Catalog(GNUTranslations):
 
     _catalog: dict[str | tuple[str, int], str]
 
+    def list_templates(self, prefixes: tuple[str, ...]) -> list[str]:
+        """List every form of the messages whose keys start with one of the prefixes."""
+        forms = ((key if isinstance(key, str) else key[0], text) for key, text in self._catalog.items())
+        return [text for key, text in forms if key.startswith(prefixes)]
+
     def list_keys(self) -> list[str]:
         """Return the keys of the messages that have no plural forms."""
         return [key for key in self._catalog if isinstance(key, str)]

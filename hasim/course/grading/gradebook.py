@@ -13,7 +13,7 @@ from hasim.course.grading.similarity import CommonStart, SimilarPair, find_simil
 from hasim.course.grading.submitted_files import SubmittedAnswer
 from hasim.course.lessons.progress import Progress
 from hasim.course.lessons.selections import AFTER, BEFORE, build_test, list_test_ids
-from hasim.i18n import LANGUAGES, format_list, translate
+from hasim.i18n import format_list, translate
 
 BOM = "\ufeff"
 """The byte order mark, which some spreadsheets need to detect UTF-8."""
@@ -77,37 +77,14 @@ def _build_row(
     if not any(grade.points for grade in counted.values()):  # The row would look like that of an absent learner.
         remarks += [f"{lesson}: {progress.render(lang)}" for lesson, progress in learner.progress.items()]
     return {
-        translate("grade.learner", lang): _sanitize_cell(learner.name),
+        translate("grade.learner", lang): sanitize_cell(learner.name),
         **{name: f"{counted[name].points:g}" if name in counted else "" for name in max_points},
         translate("grade.total", lang): format_total(learner, counted),
         translate("grade.maximum", lang): sum_points(max_points),
-        translate("grade.misconceptions", lang): _sanitize_cell("; ".join(misconceptions)),
-        translate("grade.same", lang): _sanitize_cell("; ".join(duplicates)),
-        translate("grade.remarks", lang): _sanitize_cell("; ".join(remarks)),
+        translate("grade.misconceptions", lang): sanitize_cell("; ".join(misconceptions)),
+        translate("grade.same", lang): sanitize_cell("; ".join(duplicates)),
+        translate("grade.remarks", lang): sanitize_cell("; ".join(remarks)),
     }
-
-
-def list_dropped_learners(earlier: Sequence[Sequence[str]], later: Sequence[Sequence[str]]) -> list[str]:
-    """List who has points in the cells of an earlier gradebook that are blank or missing in a later one."""
-    kept = set(_list_graded_cells(later))
-    return list(dict.fromkeys(name for name, task in _list_graded_cells(earlier) if (name, task) not in kept))
-
-
-def _list_graded_cells(table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
-    """List the learner and the task of each cell with points, in a gradebook of any language. A total has no task."""
-    learner_headings = {translate("grade.learner", lang) for lang in LANGUAGES}
-    total_headings = {translate("grade.total", lang) for lang in LANGUAGES}
-    heading: Sequence[str] = ()
-    cells = []
-    for row in table:
-        named = dict(zip(heading, row, strict=False))
-        if name := next((named[text].strip() for text in learner_headings if text in named), ""):
-            filled = [text for text, cell in named.items() if cell.strip()]
-            cells += [(name, "") for text in filled if text in total_headings]
-            cells += [(name, text) for text in filled if "/" in text]  # The id of every task has a slash.
-        elif learner_headings.intersection(row):
-            heading = row
-    return cells
 
 
 def list_similar_pairs(
@@ -281,7 +258,7 @@ def _list_quiz_answers(learner: LearnerGrades, task: str) -> list[SessionGrade]:
     return [grade for grade in grades if grade.is_first_answer] or grades
 
 
-def _sanitize_cell(text: str) -> str:
+def sanitize_cell(text: str) -> str:
     """Make untrusted text a single line that spreadsheets do not evaluate as a formula.
 
     NFKC normalization catches full-width signs, which Japanese spreadsheets also accept.

@@ -4,6 +4,7 @@ import csv
 import re
 from collections import Counter
 from io import BytesIO, StringIO
+from unicodedata import normalize
 
 from hasim.course.grading.roster_columns import Row, count_known_headings
 from hasim.course.grading.roster_rows import MAX_TITLE_ROWS, is_known_heading
@@ -12,7 +13,8 @@ from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes
 
 MAX_ROWS, MAX_TABLE_MB = 20_000, 8
 _DELIMITERS = "\t;|,"
-_XLSX_SIGNATURE, _XLS_SIGNATURE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+XLSX_SIGNATURE, _XLS_SIGNATURE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+_GROUPED_NUMBER = re.compile(r"(\d{1,3}(?:[ ']\d{3})+|\d{1,3}(?:[.,]\d{3})+(?=[.,])|\d+)(?:[.,](\d+))?")
 _INVERTED_NAME = re.compile(r'[^,;|\t\d@"]+, [^,;|\t\d@"]+')
 
 
@@ -21,7 +23,7 @@ def read_table(path: str, encoding: str = "") -> tuple[list[Row], str]:
     data = read_bytes(path)
     if len(data) > MAX_TABLE_MB * 2**20:
         raise ValueError(f"larger than {MAX_TABLE_MB} MiB")
-    if data.startswith(_XLSX_SIGNATURE):
+    if data.startswith(XLSX_SIGNATURE):
         return _read_workbook(data), ""
     if data.startswith(_XLS_SIGNATURE):
         raise ValueError("this kind of workbook cannot be read; save it as .xlsx or CSV, without a password")
@@ -62,6 +64,12 @@ def parse_table(text: str) -> list[Row]:
     if delimiter == "," and has_only_names and score(delimiter)[0] < 2:
         return [[line.strip(' \t"')] for line in lines]
     return rows
+
+
+def parse_number(cell: str) -> float | None:
+    """Return a number with a decimal point or comma, and perhaps groups of thousands, or None if it is none."""
+    match = _GROUPED_NUMBER.fullmatch(normalize("NFKC", cell).strip())
+    return float(f"{re.sub(r'\D', '', match[1])}.{match[2] or 0}") if match else None
 
 
 def fill_rows(table: list[Row]) -> list[Row]:

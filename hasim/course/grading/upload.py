@@ -5,14 +5,19 @@ Both systems import every column that they know, so the file repeats only what i
 
 import csv
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from io import StringIO
-from math import isfinite
 from unicodedata import normalize
 
 from hasim.course.grading.file_names import CANVAS, MOODLE
-from hasim.course.grading.roster import CANVAS_SUBHEADING, Roster
+from hasim.course.grading.gradebook import sanitize_cell
+from hasim.course.grading.moodle_dates import convert_date
+from hasim.course.grading.roster import CANVAS_SUBHEADING, Roster, RosterEntry
+from hasim.course.grading.roster_columns import Row
+from hasim.course.grading.saved_tables import is_same_row, normalize_cell
+from hasim.course.grading.scores import Scores
+from hasim.course.grading.tables import parse_number
 
 _CANVAS_IDENTITY = (
     *("Student", "LastName", "FirstName", "ID"),
@@ -21,6 +26,9 @@ _CANVAS_IDENTITY = (
 """The columns that precede the grades, in the order that Canvas requires."""
 _CANVAS_ASSIGNMENT = re.compile(r"(?P<title>.+) \(\d+\)")
 _MOODLE_NUMBER = re.compile(r"(\d+([.,]\d+)?)?")
+_MOODLE_CHANGEABLE = "Grade can be changed"
+_MOODLE_NO = ("no", "いいえ", "nein", "non", "não", "nee", "nej", "nei", "nie", "ne", "ei", "нет", "否", "아니오")
+"""In any other language, a locked learner is sent, and Moodle skips the row."""
 
 
 class NoUploadError(ValueError):
@@ -29,14 +37,18 @@ class NoUploadError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class UploadLayout:
-    """The roster's columns that go before and after the grade, and the grade's heading and maximum."""
+    """The roster's columns that go before the grade, the grade's heading and maximum, and the `dates` that follow it.
+
+    `column` has the present marks, and is None if Canvas does not have the assignment yet. `locked` has the indexes of
+    the learners whose marks cannot be changed.
+    """
 
     before: Sequence[int]
     heading: str
     maximum: float
-    after: Sequence[int] = ()
-    is_new: bool = False
-    """Whether Canvas does not have the assignment yet."""
+    column: int | None = None
+    dates: Sequence[int] = ()
+    locked: frozenset[int] = frozenset()
 
 
 def list_assignments(roster: Roster) -> list[str]:
@@ -60,10 +72,10 @@ def find_layout(roster: Roster, assignment: str, maximum: float) -> UploadLayout
         raise NoUploadError("upload.no-column")
     identity = [roster.heading.index(text) for text in _CANVAS_IDENTITY if text in roster.heading]
     for heading in match_assignments(roster, assignment):
-        if points := _parse_number(dict(zip(roster.heading, roster.maximums, strict=False)).get(heading, "")):
-            return UploadLayout(identity, heading, points)
+        if points := parse_number(dict(zip(roster.heading, roster.maximums, strict=False)).get(heading, "")):
+            return UploadLayout(identity, heading, points, roster.heading.index(heading))
         raise NoUploadError("upload.no-maximum")
-    return UploadLayout(identity, assignment, maximum, is_new=True)
+    return UploadLayout(identity, assignment, maximum)
 
 
 def _find_moodle_grades(roster: Roster) -> tuple[int, float]:
@@ -71,11 +83,13 @@ def _find_moodle_grades(roster: Roster) -> tuple[int, float]:
     columns = list(zip(*(entry.cells for entry in roster.entries), strict=True))
     if {"Grade", "Maximum grade"} <= {*roster.heading}:
         pairs = [(roster.heading.index("Grade"), roster.heading.index("Maximum grade"))]
+    elif "Scale" in roster.heading:
+        pairs = []
     else:
         numeric = [index for index, cells in enumerate(columns[:-1]) if all(map(_MOODLE_NUMBER.fullmatch, cells))]
-        pairs = [(index, index + 1) for index in numeric[::-1]]
+        pairs = [(index, index + 1) for index in numeric[::-1] if index + 1 not in roster.columns.logins]
     for column, maximum_column in pairs:
-        maximum, *others = set(map(_parse_number, columns[maximum_column]))
+        maximum, *others = set(map(parse_number, columns[maximum_column]))
         if maximum and not others:
             return column, maximum
     raise NoUploadError("upload.no-maximum")
@@ -91,34 +105,107 @@ def _find_moodle_layout(roster: Roster) -> UploadLayout:
     if not times:
         raise NoUploadError("upload.no-column")
     names = [index for index in roster.columns.name if index < column]  # What follows may be feedback.
-    return UploadLayout(sorted({roster.user_column, *names}), heading, maximum, (named or times)[-1:])
+    first_time = next((index for index in times if index > column), len(roster.heading))
+    locked = _find_locked_rows(roster, range(column + 1, first_time))
+    return UploadLayout(sorted({roster.user_column, *names}), heading, maximum, column, (named or times)[-1:], locked)
 
 
-def scale_totals(totals: Sequence[float | None], maximum: float, layout: UploadLayout) -> list[str]:
-    """Return each total out of `maximum` as the system's grade, or "". Both systems accept a point in any language."""
-    return ["" if total is None else f"{total / maximum * layout.maximum:.2f}" for total in totals]
+def _find_locked_rows(roster: Roster, candidates: Iterable[int]) -> frozenset[int]:
+    """Return the entries with a "No" in the column "Grade can be changed", which is one of the `candidates`."""
+    columns = [index for index, text in enumerate(roster.heading) if text == _MOODLE_CHANGEABLE] or list(candidates)
+    return frozenset(
+        index
+        for index, entry in enumerate(roster.entries)
+        if any(entry.cells[column].strip().casefold() in _MOODLE_NO for column in columns)
+    )
 
 
-def format_upload(roster: Roster, grades: Sequence[str], layout: UploadLayout) -> str:
-    """Return the upload as CSV, with a row for each entry of the roster that has a grade."""
+@dataclass(frozen=True, slots=True)
+class UploadRow:
+    """A learner's `grade` on the system's scale, and the `mark` that the export has, such as "19.00" or "EX"."""
 
-    def build_row(cells: Sequence[str], grade: str) -> list[str]:
-        return [*(cells[column] for column in layout.before), grade, *(cells[column] for column in layout.after)]
+    entry: RosterEntry
+    grade: str
+    mark: str
+    is_locked: bool
 
-    rows = [build_row(roster.heading, layout.heading)]
+    @property
+    def is_open(self) -> bool:
+        """Whether the grade would replace nothing."""
+        return not (self.mark or self.is_locked)
+
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether the export already has this grade."""
+        return parse_number(self.mark) == float(self.grade)
+
+
+def list_rows(roster: Roster, scores: Mapping[int, Scores], layout: UploadLayout) -> list[UploadRow]:
+    """Return a row for each learner with a total. `scores` has them by their index in the roster."""
+    rows = []
+    for index, learner in scores.items():
+        if learner.total is not None and learner.maximum:
+            entry = roster.entries[index]
+            mark = "" if layout.column is None else entry.cells[layout.column].strip()
+            # Both systems accept a decimal point in any language.
+            grade = f"{learner.total / learner.maximum * layout.maximum:.2f}"
+            rows.append(UploadRow(entry, grade, "" if mark == "-" else mark, index in layout.locked))
+    return rows
+
+
+def build_upload(roster: Roster, rows: Iterable[UploadRow], layout: UploadLayout) -> list[Row]:
+    """Return the cells of the upload. Both systems find a learner by ID, so a name may be marked as text."""
+
+    def build_row(cells: Sequence[str], grade: str, dates: Iterable[str]) -> Row:
+        return [*(sanitize_cell(cells[column]) for column in layout.before), grade, *dates]
+
+    table = [build_row(roster.heading, sanitize_cell(layout.heading), (roster.heading[each] for each in layout.dates))]
     if roster.system == CANVAS:
-        rows.append([CANVAS_SUBHEADING, *[""] * len(layout.before[1:]), f"{layout.maximum:.2f}"])
-    rows += [build_row(entry.cells, grade) for entry, grade in zip(roster.entries, grades, strict=True) if grade]
+        table.append([CANVAS_SUBHEADING, *[""] * len(layout.before[1:]), f"{layout.maximum:.2f}"])
+    for row in rows:
+        dates = [row.entry.cells[column] for column in layout.dates]
+        table.append(
+            build_row(row.entry.cells, row.grade, (convert_date(each) or sanitize_cell(each) for each in dates))
+        )
+    return table
+
+
+def has_unknown_dates(rows: Iterable[UploadRow], layout: UploadLayout) -> bool:
+    """Return whether Moodle would skip a row, because it cannot parse its date."""
+    return any(convert_date(row.entry.cells[column]) is None for row in rows for column in layout.dates)
+
+
+def format_upload(table: Iterable[Row]) -> str:
+    """Return the upload as CSV."""
     out = StringIO()
-    csv.writer(out, lineterminator="\n").writerows(rows)
+    csv.writer(out, lineterminator="\n").writerows(table)
     return out.getvalue()
 
 
-def _parse_number(text: str) -> float:
-    """Return a positive number with a decimal point or comma, and perhaps groups of thousands, or 0 if it is none."""
-    digits = re.sub(r"[.,](?=\d{3}[.,])|\s", "", normalize("NFKC", text)).replace(",", ".")
-    try:
-        number = float(digits)
-    except ValueError:
-        return 0
-    return number if isfinite(number) and number > 0 else 0
+def list_edited_rows(saved: Sequence[Row], written: Sequence[Row], new: Sequence[Row]) -> list[Row]:
+    """List the saved rows that are neither those that hasim has `written` nor among the `new` ones."""
+    known = [*written, *new]
+    return [row for row in saved if row not in known and not any(is_same_row(row, own) for own in known)]
+
+
+def list_deleted_rows(saved: Sequence[Row], written: Sequence[Row]) -> list[Row]:
+    """List the rows that hasim has `written` and that are no longer among the `saved` ones."""
+    return [own for own in written if own not in saved and not any(is_same_row(row, own) for row in saved)]
+
+
+def infer_written_rows(
+    saved: Sequence[Row], roster: Roster, rows: Iterable[UploadRow], layout: UploadLayout
+) -> list[Row]:
+    """Return those rows of an upload without a record that give a learner their grade in `rows`."""
+    heading, *expected = build_upload(roster, rows, layout)
+    id_column, grade_column = layout.before.index(roster.user_column), len(layout.before)
+    if not is_same_row(saved[0][:grade_column], heading[:grade_column]) or len(saved[0]) < len(heading):
+        return []
+
+    def read_grade(row: Row) -> tuple[str, str]:
+        return normalize_cell(row[id_column]), normalize_cell(row[grade_column])
+
+    grades = set(map(read_grade, [heading, *expected]))
+    # Another assignment has another maximum, so its grades cannot be checked.
+    is_other = read_grade(saved[0]) != read_grade(heading)
+    return [row[: len(heading)] for row in saved if is_other or read_grade(row) in grades]

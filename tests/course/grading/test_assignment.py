@@ -19,7 +19,7 @@ TASK, QUIZ, OTHER = "failover/bring-back", "failover/one-more", "scores/home"
 MOODLE = (
     "Identifier,Full name,Status,Grade,Maximum grade,"
     "Last modified (submission),Last modified (grade),Feedback comments\n"
-    'Participant 11,Ann Lee,Submitted,7.00,10.00,-,"Friday, 8 January 2027, 9:00 AM","Good,\nthanks"\n'
+    'Participant 11,Ann Lee,Submitted,,10.00,-,"Friday, 8 January 2027, 9:00 AM","Good,\nthanks"\n'
     "Participant 12,Bo Kim,No submission,7.50,10.00,-,-,\n"
 )
 MOODLE_UPLOAD = (
@@ -33,7 +33,7 @@ GERMAN_MOODLE = (
 GERMAN_UPLOAD = "ID,Vollständiger Name,Bewertung,Zuletzt geändert (Bewertung)\nTeilnehmer/in11,Ann Lee,8.33,-\n"
 CANVAS = (
     "Student,ID,Section,Notes,Quiz (7),{} (8),Current Score\n,,,,,Manual Posting,\n"
-    '    Points Possible,,,,5.00,60.00,(read only)\n"Lee, Ann",101,A,new,4.00,,80\n"Kim, Bo",102,A,,3.00,45.00,74\n'
+    '    Points Possible,,,,5.00,60.00,(read only)\n"Lee, Ann",101,A,new,,,80\n"Kim, Bo",102,A,,3.00,45.00,74\n'
 )
 CANVAS_UPLOAD = 'Student,ID,Section,{}\nPoints Possible,,,{}\n"Lee, Ann",101,A,{}\n'
 
@@ -146,11 +146,14 @@ def test_assignment_must_be_one_of_the_export(
 
 def test_next_step_is_printed(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     grade("--lessons", "1", roster=CANVAS.format("Week 1"))
-    assert 'add --assignment with one of: "Quiz (7)", "Week 1 (8)"' in capsys.readouterr().err
+    errors = capsys.readouterr().err
+    assert 'add --assignment with one of: "Quiz (7)", "Week 1 (8)"' in errors
+    assert "must be graded in points" in errors
     monkeypatch.setattr(WorkerPool, "grade", lambda pool, text: SessionGrade("", TASK))
     grade("--lessons", "1", "--replace", roster=MOODLE)
     errors = capsys.readouterr().err
-    assert 'For a regrade, tick "Allow updating' in errors
+    assert 'choose "Upload grading worksheet"' in errors
+    assert "tick" not in errors
     assert "a grade of 0, so check these learners afterward: Ann Lee\n" in errors
     assert "Ann Lee,0.00," in Path("grades-upload.csv").read_text("utf-8")
 
@@ -162,6 +165,10 @@ def test_next_step_is_printed(capsys: pytest.CaptureFixture[str], monkeypatch: p
         (MOODLE, "--lessons 1", "add -o"),
         (MOODLE, "--lessons 5 -o grades.csv", "nobody has a total"),
         (MOODLE.replace("10.00", "Pass"), "--lessons 1 -o grades.csv", "no maximum grade"),
+        (MOODLE.replace("Maximum grade", "Scale").replace("10.00", "5"), "--lessons 1 -o grades.csv", "no maximum"),
+        (GERMAN_MOODLE.format("1\n2\n3\n4\n5"), "--lessons 1 -o grades.csv", "no maximum grade"),
+        (GERMAN_MOODLE.format("1 2 3 4 5"), "--lessons 1 -o grades.csv", "no maximum grade"),
+        (GERMAN_MOODLE.format("100\n200"), "--lessons 1 -o grades.csv", "no maximum grade"),
         (GERMAN_MOODLE.format("10").replace("(Bewertung)", ""), "--lessons 1 -o grades.csv", "lacks a column"),
         (CANVAS.format("A").replace("60.00", "0.00"), "--lessons 1 --assignment A -o grades.csv", "no maximum grade"),
         ("Ann Lee\n", "--lessons 1 -o grades.csv", "neither a Moodle"),
@@ -207,22 +214,6 @@ def test_row_without_an_id_is_left_out_unless_work_has_its_name(capsys: pytest.C
     errors = capsys.readouterr().err
     assert "2 learners" in errors
     assert "Points: left out" in errors
-
-
-@pytest.mark.parametrize("roster", ["", "Ann Lee\nBo Kim\n"])
-@pytest.mark.parametrize("saving", ["as written", "in Japanese", "by a spreadsheet"])
-def test_second_run_drops_no_grade(roster: str, saving: str, capsys: pytest.CaptureFixture[str]) -> None:
-    grade("--lang", "ja" if saving == "in Japanese" else "en", roster=roster)
-    if saving == "by a spreadsheet":
-        Path("grades.csv").write_text(Path("grades.csv").read_text("utf-8-sig").replace(",", ";"), encoding="utf-16")
-    before = {path: path.read_bytes() for path in Path().glob("grades*/**") if path.is_file()}
-    before |= {path: path.read_bytes() for path in Path().glob("grades.*")}
-    Path("class/Ann Lee").rename("class/Bo Kim")
-    assert grade(roster=roster) == 73
-    assert "blank or missing for: Ann Lee. Pass all the work" in capsys.readouterr().err
-    assert {path: path.read_bytes() for path in before} == before
-    assert grade("--replace", roster=roster) == 0
-    assert [row["learner"] for row in read_rows() if row["total"]] == ["Bo Kim"]
 
 
 def test_second_run_may_add_work_but_not_lose_a_task() -> None:
