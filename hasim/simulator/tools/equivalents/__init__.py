@@ -48,4 +48,4 @@ def _create_generator(before: Cib, language: CommandLanguage, dialect: Dialect) 
 
     if language is CommandLanguage.PCS:
         return PcsGenerator(before, dialect)
-    return CrmGenerator(before) if language is CommandLanguage.CRM else LowLevelGenerator(before)
+    return CrmGenerator(before, dialect) if language is CommandLanguage.CRM else LowLevelGenerator(before)

@@ -2,7 +2,7 @@
 
 from collections.abc import Set
 
-from hasim.core.cib import Element
+from hasim.core.cib import Cib, Dialect, Element
 from hasim.simulator.tools.crm.language.formatter.configuration import ConfigFormatter
 from hasim.simulator.tools.crm.language.parser.tokenizer import tokenize
 from hasim.simulator.tools.crm.language.schema import CibSchema
@@ -45,6 +45,10 @@ class CrmGenerator(HighLevelGenerator):
     NODE_VERBS = _NODE_VERBS
     WRITTEN = _WRITTEN
 
+    def __init__(self, before: Cib, dialect: Dialect) -> None:
+        super().__init__(before)
+        self._dialect = dialect
+
     def _is_referenced(self, ids: Set[str]) -> bool:
         """Return whether a constraint or tag refers to one of these resources.
 
@@ -68,7 +72,8 @@ class CrmGenerator(HighLevelGenerator):
         return [make_command("crm", "configure", "delete", change.element.id)]
 
     def _clear(self, change: changes.ConstraintClearing) -> list[ShellCommand]:
-        return [make_command("crm", "resource", "clear", change.resource)]
+        verb = "unmove" if self._dialect.has_crmsh_2 else "clear"
+        return [make_command("crm", "resource", verb, change.resource)]
 
     def _wrap(self, change: changes.ContainerCreation) -> list[ShellCommand]:
         members = {child.id for child in change.element.children}
