@@ -247,7 +247,9 @@ class GraphLayout:
         resources = _select_resources(candidates, all_nodes, resource_capacity, selected)
         noun = "resources" if len(resources) < len(candidates) else "devices"
         self.omitted = {"nodes": len(all_nodes) - len(nodes), noun: len(versions) - len(resources)}
-        self.groups = {name: versions[name][-1].group for name in resources}
+        # The rows follow the groups of the last moment. Each `Drawing` reads its own from its graph.
+        self._groups = {name: versions[name][-1].group for name in resources}
+        self._group_names = {each.group for name in resources for each in versions[name] if each.group}
 
         plan, widths = self._choose_plan(nodes, resources, height)
         self.has_sides = plan.has_sides
@@ -348,7 +350,7 @@ class GraphLayout:
 
         self.lines = fit_names(resources, room - 0.4, self.scale, wraps=self.density.wraps_resources)
         self.names = {name: "".join(lines) for name, lines in self.lines.items()}
-        groups = {group for group in self.groups.values() if group}
+        groups = self._group_names
         group_widths = {group: measure_text(group, SMALL_FONT_SCALE) - CAPTION_OVERHANG for group in groups}
         self.captioned_groups = {group for group in groups if group_widths[group] <= room}
         """The groups whose names fit above their members."""
@@ -374,14 +376,18 @@ class GraphLayout:
     def _arrange_resources(self, names: list[str], height: float) -> None:
         """Stack the boxes of the resources, with a line for the name of each group if there is room."""
         # The first member of each group has the name of the group above it as a caption.
-        starts_group = [bool(group) and group != above for above, group in pairwise([None, *self.groups.values()])]
+        starts_group = [bool(group) and group != above for above, group in pairwise([None, *self._groups.values()])]
         group_count = sum(starts_group)
         row_count = max(1, len(names))
         second_lines = {name: (len(self.lines[name]) - 1) * NOTE_HEIGHT for name in names}
         height -= sum(second_lines.values())
         has_room_for_captions = self.captioned_groups and (height - LINE_HEIGHT * group_count) / row_count >= 2
-        self.caption_height = LINE_HEIGHT if has_room_for_captions else 0
-        total_caption_height = self.caption_height * group_count
+        caption_height = LINE_HEIGHT if has_room_for_captions else 0
+        self.caption_heights = {
+            name: caption_height * is_first for name, is_first in zip(names, starts_group, strict=True)
+        }
+        """The room for the name of a group above each resource."""
+        total_caption_height = caption_height * group_count
         row_height = min(_MAX_ROW, (height - total_caption_height) / row_count)
         box_height = min(_BOX_HEIGHT, 0.55 * row_height)
 
@@ -390,8 +396,8 @@ class GraphLayout:
         if not self.has_sides:  # The last resource needs room for a label that replaces its edges.
             y -= clamp((row_height - box_height) / 2 - 0.3, 0, 0.6)
         self.resources = {}
-        for name, has_caption in zip(names, starts_group, strict=True):
-            y += row_height + (self.caption_height if has_caption else 0)
+        for name in names:
+            y += row_height + self.caption_heights[name]
             extra = second_lines[name]
             self.resources[name] = Rect(self.center, y + extra / 2, self._resource_width, max(1.1, box_height) + extra)
             y += extra
@@ -426,10 +432,6 @@ class GraphLayout:
         spare_height = self.height - self.footer_height - max(nodes_height, resources_height)
         limit = _MAX_FOOTER_SHARE * self.height - self.footer_height
         return max(0, int(min(spare_height, limit) / LINE_HEIGHT))
-
-    def share_group(self, one: str, other: str) -> bool:
-        """Return whether two resources are members of the same group."""
-        return bool(self.groups[one]) and self.groups[one] == self.groups[other]
 
     @property
     def _note_room(self) -> float:

@@ -266,27 +266,34 @@ class Drawing:
             return translate("placement.on_nodes", layout.lang, number=len(nodes))
         return translate("placement.on_node", layout.lang, node=layout.node_names.get(nodes[0], nodes[0]))
 
+    def _share_group(self, one: str, other: str) -> bool:
+        """Return whether two resources are members of the same group."""
+        group = self._graph.nodes[one]["group"]
+        return bool(group) and group == self._graph.nodes[other]["group"]
+
     def _add_groups(self) -> None:
         """Add a shaded box behind the members of each group."""
         top_to_bottom = sorted(self._resources, key=lambda name: self._resources[name].y)
         for group, members in groupby(top_to_bottom, lambda name: self._graph.nodes[name]["group"]):
             if group:
-                self._add_group(group, [self._resources[name] for name in members])
+                self._add_group(group, list(members))
 
-    def _add_group(self, group: str, members: Sequence[Rect]) -> None:
+    def _add_group(self, group: str, names: Sequence[str]) -> None:
         """Add the box around the members of a group, and its name if there is room."""
         layout = self._layout
-        top_padding = layout.caption_height + 0.1
-        bottom_padding = 0.3 if layout.caption_height else 0.1
+        members = [self._resources[name] for name in names]
+        caption_height = layout.caption_heights[names[0]]
+        top_padding = caption_height + 0.1
+        bottom_padding = 0.3 if caption_height else 0.1
         top = members[0].top - top_padding
         bottom = members[-1].bottom + bottom_padding
         width = max(member.width for member in members)
         rect = Rect(layout.center, (top + bottom) / 2, width + 0.6, bottom - top)
         self.marks.append(Box(rect, layout.group_fill, rounding=0.5, zorder=0.5, gid=f"group:{group}"))
         label = Label(rect.x, top + 0.62, group, self._palette.muted)
-        if layout.caption_height and group in layout.captioned_groups and self._is_free(label.rect):
+        if caption_height and group in layout.captioned_groups and self._is_free(label.rect):
             self._add(label)
-        else:
+        elif group not in self._unnamed_groups:
             self._unnamed_groups.append(group)
 
     def _add_edges(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[Edge, list[Phrase]]]:
@@ -348,11 +355,10 @@ class Drawing:
         lower_box = self._resources[lower]
         if any(upper_box.y < box.y < lower_box.y for box in self._resources.values()):
             return False
-        if self._layout.share_group(upper, lower):
+        if self._share_group(upper, lower):
             return True
-        has_caption = self._layout.caption_height and self._layout.groups[lower]
         gap = lower_box.y - upper_box.y - (upper_box.height + lower_box.height) / 2
-        return gap > 0.6 and not has_caption
+        return gap > 0.6 and not self._layout.caption_heights[lower]
 
     def _route_arc(self, start: Rect, end: Rect, *, is_wide: bool) -> tuple[Point, Point, float]:
         """Return the start, end and bend of an arc between the right sides of two resources."""
@@ -393,7 +399,7 @@ class Drawing:
         if rect is None:
             return False
         # A box in the color of the background hides the edge behind the text.
-        is_in_group = not edge.bend and layout.share_group(edge.source, edge.target)
+        is_in_group = not edge.bend and self._share_group(edge.source, edge.target)
         self._add(Box(rect, layout.group_fill if is_in_group else layout.background))
         for row, line in enumerate(lines):
             self.marks.append(Label(rect.x, rect.top + (row + 0.5) * NOTE_HEIGHT, line, edge.color))
@@ -430,7 +436,7 @@ class Drawing:
         beside = Label(x + 0.3, y, one_line, edge.color, "left")
         if not edge.bend and self._is_clear(beside.rect, edge):
             self._add(beside)
-        elif not layout.share_group(edge.source, edge.target):  # The box of a group explains its arrows.
+        elif not self._share_group(edge.source, edge.target):  # The box of a group explains its arrows.
             remark = phrases[0]._replace(text=one_line)
             self._footer_remarks[remark].append((edge.source, layout.names[edge.target]))
 

@@ -188,7 +188,7 @@ class _HistoryChart(TimeChart):
         """Add a labeled bar for each period of a row. An outline separates the bars of one node."""
         name = row.names[0]
         for start, end, segment in row.series.list_periods():
-            state = self._classify(name, segment)
+            state = self._classify(name, segment, start)
             style = RESOURCE_STATES[state]
             outline = style.get_color(self.palette)
             if state == "duplicate":
@@ -214,9 +214,9 @@ class _HistoryChart(TimeChart):
         fitting = (text for text in labels if measure_label(text) <= self.width - self.margin_x + 0.5)
         scene.marks += self.list_margin_label(sum(heights) / 2, next(fitting, labels[-1]), None, f"current:{name}")
 
-    def _classify(self, name: str, segment: PlacementSegment) -> str:
+    def _classify(self, name: str, segment: PlacementSegment, time: float) -> str:
         """Return the key of a bar's state in `RESOURCE_STATES`."""
-        if len(segment.nodes) > 1 and is_exclusive(self.timeline, name):
+        if len(segment.nodes) > 1 and is_exclusive(self.timeline, name, time):
             return "duplicate"
         return "running" if segment.nodes else "stopped"
 

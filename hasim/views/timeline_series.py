@@ -11,7 +11,7 @@ from typing import Final, NamedTuple, Self
 from hasim.i18n import has_message, translate
 from hasim.replay.history.actions import HistoryAction
 from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE
-from hasim.replay.history.timeline import WEBSITE, NodeStateInterval, Timeline
+from hasim.replay.history.timeline import WEBSITE, CloneSettings, NodeStateInterval, Timeline
 from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.views.cluster import ClusterView
 from hasim.views.states import NODE_STATES, StateStyle
@@ -293,9 +293,15 @@ def _build_reasons(timeline: Timeline, service: str) -> StepSeries[str]:
     return StepSeries.from_intervals(rows, timeline.start, default="")
 
 
-def is_exclusive(timeline: Timeline, resource: str) -> bool:
-    """Return whether a second instance is harmful. Each partition may start a fence device to fence the other."""
-    return resource not in timeline.cloned and resource not in timeline.configuration.fence_devices
+def is_exclusive(timeline: Timeline, resource: str, time: float = inf) -> bool:
+    """Return whether a second instance is harmful at a time. Each partition may start its own fence device."""
+    return resource not in timeline.fence_devices and _build_clone_settings(timeline, resource).get(time) is None
+
+
+def _build_clone_settings(timeline: Timeline, resource: str) -> StepSeries[CloneSettings | None]:
+    """Return the settings of a primitive's clone over time, which are None while it has none."""
+    rows = [(row.settings, row.start, row.end) for row in timeline.clones if row.resource == resource]
+    return StepSeries[CloneSettings | None].from_intervals(rows, timeline.start, default=None)
 
 
 def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]:
@@ -308,25 +314,24 @@ def build_roles(timeline: Timeline, resource: str, node: str) -> StepSeries[str]
     workers = [(True, row.start, row.end) for row in timeline.workers if (row.resource, row.node) == (resource, node)]
     if not workers and not any(node in segment.nodes for segment in placement.values):  # This is true of most nodes.
         return StepSeries.from_changes("", [])
-    is_promotable = resource in timeline.configuration.promotable
-    is_single = is_exclusive(timeline, resource)
-    promoted_max = 0
-    if is_promotable:
-        promoted_max = timeline.configuration.resources[find_service(timeline, resource)].promoted
+    clones = _build_clone_settings(timeline, resource)
     has_workers = StepSeries.from_intervals(workers, timeline.start, default=False)
 
-    def find_role(segment: PlacementSegment, are_workers_left: bool) -> str:
-        """Return the role on the node during a segment."""
+    def find_role(time: float) -> str:
+        """Return the role on the node at a time, under the configuration of that time."""
+        segment = placement.get(time)
         if node not in segment.nodes:
-            return "workers" if are_workers_left else ""
+            return "workers" if has_workers.get(time) else ""
+        clone = clones.get(time)
         if node in segment.promoted:
-            exceeds_limit = promoted_max > 0 and len(segment.promoted) > promoted_max
+            exceeds_limit = clone is not None and 0 < clone.promoted_max < len(segment.promoted)
             return "overpromoted" if exceeds_limit else "promoted"
-        if is_promotable:
+        if clone is not None and clone.is_promotable:
             return "unpromoted"
-        return "duplicate" if is_single and len(segment.nodes) > 1 else "running"
+        return "duplicate" if len(segment.nodes) > 1 and is_exclusive(timeline, resource, time) else "running"
 
-    return placement.combine(has_workers, find_role)
+    times = sorted({*placement.times, *has_workers.times, *clones.times})
+    return StepSeries.from_changes(find_role(-inf), [(time, find_role(time)) for time in times])
 
 
 @cache_for_timeline

@@ -46,6 +46,22 @@ class ThresholdInterval(NamedTuple):
     end: float | None
 
 
+class CloneSettings(NamedTuple):
+    """Whether the instances of a clone can be promoted, and how many of them."""
+
+    is_promotable: bool
+    promoted_max: int
+
+
+class CloneInterval(NamedTuple):
+    """A period in which a primitive belonged to a clone."""
+
+    resource: str
+    settings: CloneSettings
+    start: float
+    end: float | None
+
+
 class BanInterval(NamedTuple):
     """A period in which a location constraint banned a primitive from a node."""
 
@@ -127,7 +143,7 @@ class Timeline:
     services : tuple of str
         The top-level resources that have clients, except those that were disabled throughout.
     cloned : frozenset of str
-        The resources that may run on several nodes at once.
+        The resources that were allowed to run on several nodes at once at any time. `clones` says when.
     fence_devices : frozenset of str
         The primitives of the class stonith, including deleted ones.
     failed_primitives : tuple of str
@@ -136,7 +152,7 @@ class Timeline:
         The primitives that were added to an existing service in the whole session, so that it has run without them.
     main_resource : str
         The resource that `service_spans` describes, or `WEBSITE`.
-    placement, fail_counts, thresholds, bans, outages, actions, node_states, fencing_states, fencings : tuple
+    placement, fail_counts, thresholds, clones, bans, outages, actions, node_states, fencing_states, fencings : tuple
         The rows, ordered by time.
     steps : tuple of TimelineStep
         All steps of the session, even if the rows cover only a recent part.
@@ -181,6 +197,7 @@ class Timeline:
     placement: tuple[PlacementInterval, ...] = ()
     fail_counts: tuple[FailCountChange, ...] = ()
     thresholds: tuple[ThresholdInterval, ...] = ()
+    clones: tuple[CloneInterval, ...] = ()
     bans: tuple[BanInterval, ...] = ()
     outages: tuple[OutageInterval, ...] = ()
     actions: tuple[HistoryAction, ...] = ()

@@ -13,6 +13,8 @@ from hasim.replay.history.state_sampling import MULTIPLE_ACTIVE, SampledConfigur
 from hasim.replay.history.timeline import (
     WEBSITE,
     BanInterval,
+    CloneInterval,
+    CloneSettings,
     FailCountChange,
     FenceEvent,
     NodeStateInterval,
@@ -282,7 +284,8 @@ def _read_response(sample: StateSample) -> dict[str, str]:
 def _assemble(all_traces: Sequence[_StepTrace], start: int, world: World) -> Timeline:
     """Return the timeline of the traces from the index `start`, which end at `world`. It has no episodes or steps."""
     traces = all_traces[start:]
-    samples, configurations = _collect_samples(traces)
+    creations = _find_creations(all_traces)
+    samples, configurations = _collect_samples(traces, creations)
     first = samples[0]
     latest = configurations[0]
     services = _list_services(configurations)
@@ -294,7 +297,7 @@ def _assemble(all_traces: Sequence[_StepTrace], start: int, world: World) -> Tim
     fencing_states = ((sample.time, sample.fencing_states) for sample in samples)
     # What decides the rows of a plot comes from the whole session, so that all of its pages agree.
     all_configurations = list({id(each.samples[-1].catalog): each.samples[-1].catalog for each in all_traces}.values())
-    earlier_downtime, earlier_duplicated = _sum_earlier_outages(all_traces[: start + 1], latest)
+    earlier_downtime, earlier_duplicated = _sum_earlier_outages(all_traces[: start + 1], latest, creations)
     return Timeline(
         start=first.time,
         end=world.time / 1000,
@@ -311,6 +314,7 @@ def _assemble(all_traces: Sequence[_StepTrace], start: int, world: World) -> Tim
         workers=_find_workers(samples),
         fail_counts=_list_fail_counts(first, traces),
         thresholds=_find_rows(ThresholdInterval, thresholds),
+        clones=_find_rows(CloneInterval, _read_clones(samples)),
         bans=_find_bans(samples, world),
         outages=_find_rows(OutageInterval, _keep_first_reasons(samples)),
         outage_reasons=_find_rows(OutageInterval, _read_reasons(samples)),
@@ -331,11 +335,11 @@ def _assemble(all_traces: Sequence[_StepTrace], start: int, world: World) -> Tim
 
 
 def _sum_earlier_outages(
-    traces: Sequence[_StepTrace], latest: SampledConfiguration
+    traces: Sequence[_StepTrace], latest: SampledConfiguration, creations: Mapping[str, float]
 ) -> tuple[dict[str, float], dict[str, float]]:
     """Return the seconds of downtime of each resource before the last trace, and those in which it was duplicated."""
     outages = [outage for trace in traces for outage in trace.earlier_outages]
-    backdated = _backdate_outages((sample for sample, _ in outages), latest)
+    backdated = _backdate_outages((sample for sample, _ in outages), latest, creations)
     downtime: dict[str, float] = {}
     duplicated: dict[str, float] = {}
     for sample, (_, seconds) in zip(backdated, outages, strict=True):
@@ -362,6 +366,29 @@ def _list_late_members(configurations: Sequence[SampledConfiguration]) -> frozen
     return frozenset(late)
 
 
+def _find_creations(traces: Sequence[_StepTrace]) -> dict[str, float]:
+    """Return when each primitive was last added. Before that time, its name belonged to another one, if any."""
+    creations: dict[str, float] = {}
+    for old, new in pairwise(traces):
+        before, after = old.samples[-1].catalog, new.samples[-1].catalog
+        if before is not after:
+            creations |= dict.fromkeys(set(after.primitives).difference(before.primitives), new.samples[0].time)
+    return creations
+
+
+def _read_clones(samples: Iterable[StateSample]) -> Iterator[tuple[float, dict[str, CloneSettings]]]:
+    """Yield the time of each configuration, and the settings of its cloned primitives."""
+    for _, same in groupby(samples, key=lambda sample: id(sample.catalog)):
+        sample = next(same)
+        catalog = sample.catalog
+        settings: dict[str, CloneSettings] = {}
+        for resource, service in catalog.resources.items():
+            if service.clone:
+                for name in catalog.members[resource]:
+                    settings.setdefault(name, CloneSettings(name in catalog.promotable, service.promoted))
+        yield sample.time, settings
+
+
 def _find_bans(samples: Sequence[StateSample], world: World) -> tuple[BanInterval, ...]:
     """Return the bans of each primitive, except of fence devices, which are routinely banned from their targets."""
     states = []
@@ -384,7 +411,9 @@ def _find_bans(samples: Sequence[StateSample], world: World) -> tuple[BanInterva
     return tuple(rows)
 
 
-def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], list[SampledConfiguration]]:
+def _collect_samples(
+    traces: Sequence[_StepTrace], creations: Mapping[str, float]
+) -> tuple[list[StateSample], list[SampledConfiguration]]:
     """Return the samples in which something changed, oldest first, and their configurations, newest first."""
     all_samples = chain.from_iterable(trace.samples for trace in traces)
     # Keep the first of each run of equal samples.
@@ -393,7 +422,7 @@ def _collect_samples(traces: Sequence[_StepTrace]) -> tuple[list[StateSample], l
     configurations = list(by_identity.values())
     # Drop the time before each first start, and count a service's earlier outages for its present group.
     started = _exclude_first_starts(changed, traces[0].started)
-    return list(_backdate_outages(started, latest=configurations[0])), configurations
+    return list(_backdate_outages(started, configurations[0], creations)), configurations
 
 
 def _join_names(groups: Iterable[Iterable[str]]) -> tuple[str, ...]:
@@ -458,10 +487,13 @@ def _list_fail_counts(first: StateSample, traces: Sequence[_StepTrace]) -> tuple
     return tuple(rows)
 
 
-def _backdate_outages(samples: Iterable[StateSample], latest: SampledConfiguration) -> Iterator[StateSample]:
+def _backdate_outages(
+    samples: Iterable[StateSample], latest: SampledConfiguration, creations: Mapping[str, float]
+) -> Iterator[StateSample]:
     """Yield the samples, with the state of a service also counted for the group or clone that it later joined.
 
     For example, if "httpd" was down before it joined the group "web", then "web" counts as down at that time.
+    `creations` are from `_find_creations`.
     """
     successors = {member: service for service in latest.services for member in latest.members[service]}
     if latest.website:  # There was no website without its server.
@@ -474,12 +506,14 @@ def _backdate_outages(samples: Iterable[StateSample], latest: SampledConfigurati
     for sample in samples:
         if sample.catalog is not catalog:
             catalog = sample.catalog
-            joined = list(_list_joined_services(catalog, successors))
+            existing = {name: each for name, each in successors.items() if creations.get(name, -inf) <= sample.time}
+            joined = list(_list_joined_services(catalog, existing))
         down: dict[str, str] = {}
         providers: dict[str, tuple[str, ...]] = {}
         for service, successor in joined:
             if service in sample.down:
-                down[successor] = sample.down[service]
+                if sample.down[service] != "not promoted" or latest.resources[successor].promoted:
+                    down[successor] = sample.down[service]
             elif service in sample.providers and successor != latest.website:  # A website has its client's view.
                 providers[successor] = sample.providers[service]
         if down or providers:
