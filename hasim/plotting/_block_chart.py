@@ -28,7 +28,7 @@ from hasim.plotting._block_selection import (
     select_blocks,
 )
 from hasim.plotting._column_labels import Caption, add_overhangs, format_columns, measure_words
-from hasim.plotting._lanes import LaneChart, LaneRow, LaneSpace, format_current_count
+from hasim.plotting._lanes import LaneChart, LaneRow, LaneSpace, format_current_count, number_variants
 from hasim.plotting._marks import LINE_HEIGHT, Box, Label, Mark, Rect, Rule, Scene, Shapes, list_tooltip_marks
 from hasim.plotting._row_names import RowNames
 from hasim.plotting._time_chart import (
@@ -38,6 +38,7 @@ from hasim.plotting._time_chart import (
     KeyEntry,
     format_total,
     measure_label,
+    split_key,
 )
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.history.timeline_steps import TimelineStep, list_boundaries
@@ -238,6 +239,14 @@ class BlockChart(LaneChart):
         rows = wrap_text(text, self.key_width, SMALL_FONT_SCALE)
         return [KeyEntry(row, color=self.palette.text, gid="verb") for row in rows]
 
+    def list_states(self) -> list[str]:
+        """Return the visible states of the nodes, in the order in which they begin."""
+        series = {lane.state for block in self.all_blocks for lane in block.lanes}
+        if self.has_columns:  # The blocks are cropped to the columns.
+            return [state for _, state in sorted(change for each in series for change in each.changes)]
+        periods = sorted(period for each in series for period in each.list_periods())
+        return [state for start, end, state in periods if self.scale.overlaps(start, end)]
+
     def list_notes(self) -> list[KeyEntry]:
         """Return the notes that count the services, lanes and fail counts that do not fit."""
         shown = [lane for block in self.blocks for lane in block.lanes]
@@ -273,7 +282,7 @@ class BlockChart(LaneChart):
         down = translate("plot.down", self.lang)
         if any(label.gid == "status" and down in label.text for label in labels):
             named.add(down)
-        return self._list_step_key() + [entry for entry in entries if not named.issuperset(entry.text.split(" / "))]
+        return self._list_step_key() + [entry for entry in entries if entry.text not in named]
 
     @cached_property
     def _tall_strips(self) -> set[str]:
@@ -553,10 +562,23 @@ def _is_first_of_member(block: ServiceBlock, lane: Lane) -> bool:
     return lane is next(each for each in block.lanes if each.resource == lane.resource)
 
 
+class Key(NamedTuple):
+    """The rows of a key, and the entries before them that stand beside the title."""
+
+    rows: list[list[KeyEntry]]
+    beside_title: Sequence[KeyEntry] = ()
+
+
 def fit_charts(
-    charts: Sequence[BlockChart], notes: Sequence[KeyEntry], height: float, *, legend: bool = True
-) -> list[list[KeyEntry]]:
-    """Place what fits into a height that some charts share. Return their key, which begins with `notes`."""
+    charts: Sequence[BlockChart], notes: Sequence[KeyEntry], height: float, *, legend: bool = True, title_gap: float = 0
+) -> Key:
+    """Place what fits into a height that some charts share. Return their key, which begins with `notes`.
+
+    The key uses the free width `title_gap` beside the title if that saves a row.
+    """
+    variants = number_variants(state for chart in charts for state in chart.list_states())
+    for chart in charts:
+        chart.state_variants = variants
     row_count = int(legend)  # The rows keep their place when the key gets its first entry.
     # Omissions need notes, and lower lanes have fewer words. Both can take another row of the key, and so on.
     while True:
@@ -570,9 +592,12 @@ def fit_charts(
             chart.place_rows(row_count * LINE_HEIGHT)
             entries += chart.list_legend() if legend else []
         omissions = max((chart.list_notes() for chart in charts), key=len)
-        key = charts[0].wrap_key([*notes, *omissions, *_sort_key(entries)])
-        if len(key) <= row_count:
-            return key
+        entries = list(dict.fromkeys([*notes, *omissions, *_sort_key(entries)]))
+        for gap in (0, title_gap):
+            beside_title, rest = split_key(entries, gap)
+            rows = charts[0].wrap_key(rest)
+            if len(rows) <= row_count:
+                return Key(rows, beside_title)
         row_count += 1
 
 

@@ -3,9 +3,11 @@
 Lengths are multiples of the font size, and y points down.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from math import floor, inf, nextafter
+from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from hasim.core.cib import INFINITY
@@ -27,6 +29,8 @@ _DIGIT_HEIGHT_EM, _WORD_HEIGHT_EM = 0.68, 0.9
 _PHRASE_GAP_EM: Final = 0.7
 """A word that is nearer to a number would be read with it, as in "0 running"."""
 _CONFLICT_ROLES: Final = frozenset({"duplicate", "overpromoted"})
+_VARIANT_OPACITIES: Final = (0.45, 0, 0.7, 0.1)
+"""The fills that tell further states of one style from the first."""
 _BAN_STYLE: Final = StateStyle("plot.banned", "error", "solid")
 
 
@@ -100,8 +104,22 @@ def format_current_count(lane: Lane, lang: str) -> str:
     return format_score(count)
 
 
+def number_variants(states: Iterable[str]) -> dict[str, int]:
+    """Return how many different states of the same style precede each state of a node."""
+    counts: Counter[StateStyle] = Counter()
+    variants = {}
+    for state in dict.fromkeys(states):
+        look = LANE_STATES[state]._replace(message="")
+        variants[state] = counts[look]
+        counts[look] += 1
+    return variants
+
+
 class LaneChart(TimeChart):
     """A time plot that can draw lanes, and list their key."""
+
+    state_variants: Mapping[str, int] = MappingProxyType({})
+    """The result of `number_variants` for all charts that share a key."""
 
     @cached_property
     def _lane_fill(self) -> str:
@@ -117,12 +135,16 @@ class LaneChart(TimeChart):
             return Box(rect, self.palette.accent), Box(stripe, self.background, zorder=2.01)
         return (Box(rect, color),)
 
-    def _create_state_box(self, rect: Rect, style: StateStyle) -> Box:
+    def _create_state_box(self, rect: Rect, state: str) -> Box:
         """Return the box of a node's state. Pale red would look like a count at its threshold."""
+        style = LANE_STATES[state]
         tone = style.tone
         if tone == "error":  # A fenced node is known to be off, whereas one that is not may still run resources.
             tone = "muted" if style.line == "dashed" else "warning"
-        return Box(rect, self.pale_fills[tone], style.get_color(self.palette), zorder=1.3)
+        fill = self.pale_fills[tone]
+        if variant := self.state_variants.get(state):
+            fill = mix_colors(getattr(self.palette, tone), self.background, _VARIANT_OPACITIES[variant - 1])
+        return Box(rect, fill, style.get_color(self.palette), zorder=1.3)
 
     def _create_ban_box(self, rect: Rect) -> Box:
         """Return the hollow bar that takes the place of a banned resource's bar."""
@@ -132,7 +154,7 @@ class LaneChart(TimeChart):
         return self.palette.error if is_at_threshold else self.palette.warning
 
     def list_lane_key(self, lanes: Sequence[Lane], *, has_conflict: bool) -> list[KeyEntry]:
-        """Return an entry for each visible role, and for each look of the visible states of the nodes.
+        """Return an entry for each visible role, ban and state of a node.
 
         `has_conflict` is whether the key explains a strip's split brain, which also covers the bars below it.
         """
@@ -152,12 +174,9 @@ class LaneChart(TimeChart):
         if any(self.scale.overlaps(start, end) for start, end, _ in bans):
             box = self._create_ban_box(SWATCH._replace(height=0.5))
             entries.append(KeyEntry(_BAN_STYLE.format_word(self.lang), (box,), _BAN_STYLE))
-        words_by_look: dict[StateStyle, list[str]] = {}
         for state, style in LANE_STATES.items():
             if state in visible and state != "online":
-                words_by_look.setdefault(style._replace(message=""), []).append(style.format_word(self.lang))
-        for style, words in words_by_look.items():
-            entries.append(KeyEntry(" / ".join(words), (self._create_state_box(SWATCH, style),), style))
+                entries.append(KeyEntry(style.format_word(self.lang), (self._create_state_box(SWATCH, state),), style))
         return entries
 
     def list_count_key(self, lanes: Sequence[Lane]) -> list[KeyEntry]:
@@ -284,7 +303,7 @@ class LaneChart(TimeChart):
             style = LANE_STATES[state]
             if not is_back:
                 prefix = "current-" if end == inf else ""
-                box = self._create_state_box(rect, style)._replace(gid=f"{prefix}state:{lane.node}={state}")
+                box = self._create_state_box(rect, state)._replace(gid=f"{prefix}state:{lane.node}={state}")
                 space.marks += list_state_marks(box, style)
 
             color = self.palette.muted if is_back else None

@@ -5,6 +5,7 @@ Lengths are multiples of the font size, and y points down. The names of the rows
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import accumulate
 from math import inf
 from typing import Final, NamedTuple
 
@@ -84,6 +85,12 @@ class KeyEntry(NamedTuple):
 
 
 SWATCH: Final = Rect(0, 0, _SWATCH_EM, 0.75)
+
+
+def split_key(entries: Sequence[KeyEntry], width: float) -> tuple[Sequence[KeyEntry], Sequence[KeyEntry]]:
+    """Return the first entries that fit into a width, and the others."""
+    count = sum(end - _KEY_GAP_EM <= width for end in accumulate(entry.width + _KEY_GAP_EM for entry in entries))
+    return entries[:count], entries[count:]
 
 
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:
@@ -330,11 +337,11 @@ class TimeChart:
             rows[-1].append(entry)
         return rows
 
-    def list_key_marks(self, rows: Sequence[Sequence[KeyEntry]], top: float) -> list[Mark]:
-        """Return the swatch and the text of each entry of the key, in rows below `top`."""
+    def list_key_marks(self, rows: Sequence[Sequence[KeyEntry]], top: float, offset: float = 0) -> list[Mark]:
+        """Return the swatch and the text of each entry of the key, in rows below `top` and indented by `offset`."""
         marks: list[Mark] = []
         for index, row in enumerate(rows):
-            x = -self.indent
+            x = offset - self.indent
             y = top + (index + 0.5) * LINE_HEIGHT
             for entry in row:
                 for mark in entry.swatch:

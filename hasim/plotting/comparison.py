@@ -72,7 +72,7 @@ def plot_comparison(
     note_lines = [line for paragraph in paragraphs for line in wrap_text(paragraph, text_width, 1)]
     text_height = _TEXT_LINE_EM * sum(map(len, [*titles, note_lines])) + (2 * _MARGIN_EM if note_lines else 0)
     room = size[1] / em_inches - text_height if size else inf
-    key = fit_charts(charts, notes, room)
+    key = fit_charts(charts, notes, room).rows
 
     # From top to bottom: each title with its chart, the key, and the notes.
     marks: list[Mark] = []

@@ -26,7 +26,7 @@ from hasim.plotting._axes import (
     measure_text,
     select_fonts,
 )
-from hasim.plotting._block_chart import BlockChart, fit_charts, measure_full_column, measure_height, measure_margin
+from hasim.plotting._block_chart import BlockChart, Key, fit_charts, measure_full_column, measure_height, measure_margin
 from hasim.plotting._column_labels import count_fitting, format_columns, has_room
 from hasim.plotting._marks import LINE_HEIGHT, Mark, Scene, format_gid
 from hasim.plotting._page_details import describe_page
@@ -52,7 +52,7 @@ _LEAST_LEAD_COLUMNS: Final = 0.5
 _MAX_DEFAULT_STEPS: Final = 40
 """A longer history gets a time axis by default."""
 _MAX_WIDTH_EM, _TIME_WIDTH_EM = 400, 38
-_TITLE_EM, _TITLE_SLACK_EM = 2.6, 1
+_TITLE_EM, _TITLE_SLACK_EM, _TITLE_GAP_EM, _KEY_BASELINE_EM = 2.6, 1, 1.2, 0.9
 _OUTER_SHARE: Final = 0.2
 """The room around a subplot that a layout engine can give to the names, as a part of its width."""
 _MILLISECOND: Final = 0.001
@@ -144,7 +144,7 @@ def plot_failcounts(
         if steps is None:
             return chart.draw([_list_time_marks(chart, legend=legend)])
         earlier = [step for number, step in enumerate(steps, 1) if number < chart.scale.left]
-        key = fit_charts([chart], count_hidden_steps(earlier, "earlier", lang), chart.height, legend=legend)
+        key = fit_charts([chart], count_hidden_steps(earlier, "earlier", lang), chart.height, legend=legend).rows
         return chart.draw([chart.list_key_marks(key, top=0) + chart.list_marks() + chart.list_column_marks()])
 
     axes.add_artist(ChartUpdater(axes, draw_chart))
@@ -193,7 +193,7 @@ def _list_time_marks(chart: BlockChart, *, legend: bool) -> list[Mark]:
     """Return the marks of a chart over time, with the symbols of the steps below the blocks."""
     symbol_rows = chart.list_symbol_rows(chart.steps)
     height = chart.height - len(symbol_rows) * LINE_HEIGHT - PADDING_EM
-    key = chart.list_key_marks(fit_charts([chart], [], height, legend=legend), top=0)
+    key = chart.list_key_marks(fit_charts([chart], [], height, legend=legend).rows, top=0)
     scene = Scene(chart.width, chart.height)
     chart.add_symbol_rows(scene, chart.steps, symbol_rows, chart.rows[0].top, chart.bottom)
     return key + chart.list_marks() + scene.marks
@@ -257,7 +257,7 @@ def plot_recent_failcounts(
             continue
         if not indexes:
             continue
-        shared = chart.list_key_marks(current.key, top=0) + chart.list_column_marks()
+        shared = current.list_key_marks() + chart.list_column_marks()
         for index in indexes:
             marks[index] = shared + current.list_marks(times[index], moments[index].view if moments else None)
             titles[index] = current.title
@@ -284,7 +284,14 @@ class _Page(NamedTuple):
     end: float
     title: str
     chart: BlockChart
-    key: list[list[KeyEntry]]
+    key: Key
+
+    def list_key_marks(self) -> list[Mark]:
+        """Return the marks of the key, whose first entries may stand on the baseline of the title."""
+        top = -mpl.rcParams["axes.titlepad"] / get_font_size() - _KEY_BASELINE_EM
+        offset = _measure_title(self.title) + _TITLE_GAP_EM
+        beside_title = self.chart.list_key_marks([self.key.beside_title], top, offset)
+        return beside_title + self.chart.list_key_marks(self.key.rows, top=0)
 
     def list_marks(self, time: float, view: ClusterView | None) -> list[Mark]:
         """Return the blocks and the cursor at a time, or at the nearest edge of the page."""
@@ -325,7 +332,8 @@ class _Pager:
         crowded = None
         while True:
             page = self._create_page(number, stop - length, stop, margin)
-            if (len(page.key) <= MAX_KEY_LINES and page.chart.has_all_verbs) or length <= 1:
+            line_count = len(page.key.rows) + bool(page.key.beside_title)
+            if (line_count <= MAX_KEY_LINES and page.chart.has_all_verbs) or length <= 1:
                 if not page.chart.hides_events:
                     return page
                 crowded = crowded or page
@@ -355,7 +363,9 @@ class _Pager:
         links = count_hidden_steps(steps[:first], "earlier", lang) + count_hidden_steps(steps[stop:], "later", lang)
         if self.has_links:
             links = [_create_link(link, number, chart.palette.accent) for link in links]
-        return _Page(number, first, start, end, title, chart, fit_charts([chart], links, chart.height))
+        title_gap = self.title_room - _measure_title(title) - _TITLE_GAP_EM - _TITLE_SLACK_EM
+        key = fit_charts([chart], links, chart.height, title_gap=title_gap)
+        return _Page(number, first, start, end, title, chart, key)
 
 
 def _create_link(note: KeyEntry, page: int, color: str) -> KeyEntry:

@@ -9,6 +9,7 @@ from matplotlib.colors import to_hex
 
 from hasim import Session, plot_placement
 from hasim.i18n.display import format_duration
+from hasim.plotting.comparison import plot_comparison
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
 from hasim.views.palette import DARK, LIGHT, Palette
@@ -138,6 +139,46 @@ def test_helpers_have_edges_only_if_selected_or_in_trouble() -> None:
     assert list_sources(plot_placement(session, selected="clone_ping")) == {"vip", "httpd", "ping"}
     session.kill("ping", "node2", settle=False)
     assert "dead:ping@node2" in {each.get_gid() for each in plot_placement(session).collections}
+
+
+def play_fenced_split() -> Session:
+    """Return a session with a split brain, followed by a split in which a node is fenced and has no quorum."""
+    session = Session("tutorial")
+    session.partition(["node1"])
+    session.heal()
+    parameters = "ip=192.168.0.250 username=apc password=apc pcmk_host_map='node1:1;node2:2'"
+    session.run("node1", f"crm configure primitive switch stonith:fence_apc params {parameters}")
+    session.run("node1", "crm configure property stonith-enabled=true")
+    session.settle()
+    session.partition(["node1"])
+    session.heal()
+    return session
+
+
+@pytest.mark.parametrize("palette", [LIGHT, DARK], ids=["light", "dark"])
+def test_each_state_in_a_comparison_has_its_own_look(palette: Palette) -> None:
+    with open_figure(palette=palette) as figure:
+        plot_comparison(play_fenced_split().what_if(node_count=3), (7.9, 3), figure=figure, with_notes=False)
+    (ax,) = figure.axes
+    boxes = [patch for patch in ax.patches if "state:" in patch.get_gid()]
+    looks = {
+        (box.get_gid().partition("=")[2], to_hex(box.get_facecolor()), to_hex(box.get_edgecolor())) for box in boxes
+    }
+    states = [state for state, _, _ in looks]
+    assert {"split", "inquorate"} <= set(states)
+    assert len(states) == len(set(states)) == len({(fill, outline) for _, fill, outline in looks})
+    key = read_labels(ax, "key")
+    assert len(key) == len(set(key))
+    assert not any("/" in text for text in key)
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_key_on_a_projector_takes_one_row_from_the_lanes(lang: str) -> None:
+    with open_figure() as figure:
+        plot_recent(play_fenced_split(), figure, (690 / CSS_DPI, 145 / CSS_DPI), lang)
+        assert find_defects(figure) == []
+    rows = {text.get_position()[1] for text in figure.axes[1].texts if text.get_gid() == "key"}
+    assert len([y for y in rows if y > 0]) == 1
 
 
 def test_split_brain_is_downtime() -> None:
