@@ -101,10 +101,12 @@ class Goal:
 
     def explain(self, session: Session, lang: str) -> str:
         """Return what was observed and, if this is the goal to work on, its hint. The result may be ""."""
-        observation = self.examine(session, lang).text
+        finding = self.examine(session, lang)
+        if finding.is_about_form:
+            return finding.text
         is_next = all(goal.examine(session, lang).met for goal in self.earlier)
         hint = self.hint.render(lang) if is_next and self.has_hint_for(session) else ""
-        return join_sentences([observation, hint], lang)
+        return join_sentences([finding.text, hint], lang)
 
 
 def link_goals(goals: Iterable[Goal]) -> tuple[Goal, ...]:

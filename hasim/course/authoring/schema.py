@@ -17,7 +17,7 @@ from hasim.course.activities.factory import classify_table
 from hasim.course.activities.incidents import HINT_STAGES, INCIDENT_PREFIX, KINDS, LEVELS, TOPICS
 from hasim.course.errors import TableError, describe_unknown
 from hasim.course.goals.conditions import ConditionChecker
-from hasim.course.goals.named_conditions import CHECKS
+from hasim.course.goals.named_conditions import CHECKS, OBSERVATIONS
 from hasim.course.lessons.registry import expand_id, get_table, list_ids
 from hasim.course.questions.quiz import parse_question
 from hasim.course.solutions import list_items
@@ -200,7 +200,7 @@ def _describe_action(verb: VerbSpec) -> Schema:
 
 def _list_parameters(function: Callable[..., object]) -> list[Parameter]:
     parameters = signature(function, annotation_format=Format.STRING).parameters
-    return [each for each in parameters.values() if each.name not in ("self", "session")]
+    return [each for each in parameters.values() if each.name not in ("self", "session", "lang")]
 
 
 def _describe_arguments(function: Callable[..., object], **overrides: Schema) -> Schema:
@@ -300,7 +300,9 @@ def _build_definitions() -> dict[str, Schema]:
         "check_cli_constraint": _describe_choice("kind", ("any", "ban", "prefer")),
         "check_failover": _describe_arguments(failover_trial.FailoverTrial),
         "check_event": _describe_tagged("kind", "event", dict(_iter_events())),
-        "check_check": _describe_tagged("name", "check", {name: _describe_arguments(CHECKS[name]) for name in CHECKS}),
+        "check_check": _describe_tagged(
+            "name", "check", {name: _describe_arguments(check) for name, check in {**CHECKS, **OBSERVATIONS}.items()}
+        ),
         "condition": _describe_conditions({}),
         "expected": _allow_list(_if_table(describe_table({"min": limit, "max": limit}), _SCALAR)),
         "text": _allow_variants(STRING, TEXT),

@@ -42,6 +42,24 @@ def list_changed_ids(before: Cib, after: Cib) -> list[str]:
     return [name for name in old | new if old.get(name) != new.get(name)]
 
 
+def list_changed_extras(before: Cib, after: Cib) -> list[str]:
+    """List the nodes with changed attributes, apart from standby mode, and the changed alerts and fencing levels."""
+    old, new = _index_extras(before), _index_extras(after)
+    return [name for name in old | new if old.get(name) != new.get(name)]
+
+
+def _index_extras(cib: Cib) -> dict[str, object]:
+    parts: dict[str, object] = {}
+    for node in cib.nodes.children:
+        pairs = (pair for pair in node.walk() if pair.tag == "nvpair" and not _is_default_mode(pair))
+        if settings := {(pair.get("name"), pair.get("value")) for pair in pairs if pair.get("name") != "standby"}:
+            parts[node.get("uname") or node.id] = settings
+    for section in cib.configuration.children:
+        if section.tag in ("alerts", "fencing-topology"):
+            parts |= {element.id: normalize_element(element) for element in section.children}
+    return parts
+
+
 def _index_parts(cib: Cib) -> dict[str, object]:
     """Return the content of each part of a configuration by its ID, or by its name if it is an option."""
     parts: dict[str, object] = {}

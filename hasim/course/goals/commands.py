@@ -1,16 +1,15 @@
 """The commands that a step ran, as the simulator recorded them rather than as they were typed."""
 
-import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
 from typing import Final, NamedTuple
 
-from hasim.core.cib import Cib
-from hasim.core.scheduler.working_set import WorkingSet
-from hasim.course.goals.constraints import list_leaf_ids, list_resources, unpack_with_constraints
+from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX
 from hasim.course.goals.queries import has_rebooted_into_cluster
 from hasim.replay.log.steps import Step
+from hasim.replay.sandbox import Sandbox
 from hasim.session import Session
-from hasim.simulator.linux.program_notes import SimulatedCib
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 _HELP_OPTIONS: Final = frozenset({"--help", "-?", "--version", "-$"})
@@ -24,14 +23,19 @@ class Command(NamedTuple):
     run: ProgramRun
 
 
+def is_help(arguments: Sequence[str]) -> bool:
+    """Return whether the arguments of a command ask for its help or its version."""
+    return not _HELP_OPTIONS.isdisjoint(arguments)
+
+
 def iter_commands(step: Step) -> Iterator[Command]:
     """Yield the programs of a step, or for crm the subcommands that it ran. Help is not a command."""
     for run in step.programs:
-        if not _HELP_OPTIONS.isdisjoint(run.arguments):
+        if is_help(run.arguments):
             continue
         environment = [f"CIB_file={run.cib_file}"] if run.cib_file else []
         for each in run.subcommands:
-            if _HELP_OPTIONS.isdisjoint(each.arguments):
+            if not is_help(each.arguments):
                 yield Command(" ".join([*each.path, *each.arguments, *environment]), each.status, run)
         if run.name != "crm" or not run.subcommands:
             path, operands, _ = run.resolved
@@ -39,36 +43,31 @@ def iter_commands(step: Step) -> Iterator[Command]:
             yield Command(" ".join([*path, *rest, *environment]), run.status, run)
 
 
-def iter_dry_runs(session: Session) -> Iterator[SimulatedCib]:
-    """Yield each CIB that the learner has simulated, with the live CIB at that moment."""
+def read_echoed_text(step: Step) -> str:
+    """Return the text that the learner has typed into ``echo`` or ``printf`` to have it printed."""
+    if any(run.is_substituted for run in step.programs):  # The text may come from another program.
+        return ""
+    echoes = (run for run in step.programs if run.name in ("echo", "printf"))
+    return "\n".join(" ".join(run.arguments).replace("\\n", "\n") for run in echoes)
+
+
+def iter_unfiltered_outputs(step: Step) -> Iterator[tuple[str, str]]:
+    """Yield each program of a step whose output went to a pipe or a file, and what it prints without that."""
+    for run, following in pairwise([*step.programs, None]):
+        is_filtered = run.redirection or (following and following.is_piped)
+        if is_filtered and not run.is_piped and step.world.machines[run.node].on:
+            line = replace(run, redirection=()).format_line()
+            yield line, Sandbox(step.world).run(run.node, line).stdout
+
+
+def has_moved_without_ban(session: Session) -> bool:
+    """Return whether the configuration has had the preference that a move leaves, at a time when it had no ban."""
     for step in session.history:
         for run in step.programs:
-            yield from run.simulations
-
-
-def has_simulated_location(session: Session, resource: str, on: str, score: float) -> bool:
-    """Return whether a location score was simulated at a time when the live cluster did not have it."""
-
-    def has_score(cib: Cib | None) -> bool:
-        return cib is not None and _sum_scores(unpack_with_constraints(cib, session.world), resource, on) == score
-
-    return any(has_score(cib) and not has_score(live) for cib, live in iter_dry_runs(session))
-
-
-def _sum_scores(cluster: WorkingSet, resource: str, node: str) -> int:
-    """Add up the location scores that a resource and its members have on a node."""
-    members = {name for each in list_resources(cluster) if each.id == resource for name in list_leaf_ids(each)}
-    related = [each for each in cluster.locations if members.intersection(list_leaf_ids(each.resource))]
-    return sum(entry.score for location in related for entry in location.entries if entry.node.name == node)
-
-
-def has_simulated_after(session: Session, pattern: str) -> bool:
-    """Return whether a simulated CIB had an element that the live one lacked, with attributes that match `pattern`."""
-    for cib, live in iter_dry_runs(session):
-        known = [element.attributes for element in live.configuration.walk()] if live else []
-        added = [element.attributes for element in cib.configuration.walk() if element.attributes not in known]
-        if re.search(pattern, " ".join(f"{name}={value}" for each in added for name, value in each.items())):
-            return True
+            ids = [each.id for each in run.new_cib.constraints.children] if run.new_cib else []
+            has_ban = any(name.startswith(BAN_PREFIX) for name in ids)
+            if not has_ban and any(name.startswith(PREFERENCE_PREFIX) for name in ids):
+                return True
     return False
 
 

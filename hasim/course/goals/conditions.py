@@ -25,8 +25,8 @@ from hasim.core.scheduler.resource_attributes import get_parameters
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.course.exercise import Inputs, NoClusterError
 from hasim.course.goals import log_answers, queries
-from hasim.course.goals.changes import list_changed_ids
-from hasim.course.goals.commands import iter_commands
+from hasim.course.goals.changes import list_changed_extras, list_changed_ids
+from hasim.course.goals.commands import iter_commands, iter_unfiltered_outputs, read_echoed_text
 from hasim.course.goals.constraints import (
     iter_ordered_pairs,
     list_leaf_ids,
@@ -57,6 +57,7 @@ from hasim.simulator.tools.runtime.shell_runner import CommandResult
 Nodes = str | list[str]
 """A node name, a list of names, or "all"."""
 _EMPTY: Final[Table] = {}
+_MAX_RERUN_STEPS: Final = 3
 
 
 class FaultTrial(NamedTuple):
@@ -76,6 +77,8 @@ class ConditionResult(NamedTuple):
     trial: Inputs = ()
     is_from_copy: bool = False
     """Whether the sentence already says that it was observed on a copy."""
+    is_about_form: bool = False
+    """Whether only the form of the answer is wrong, so that a hint about its content would mislead."""
 
 
 class _MissingError(Exception):
@@ -529,13 +532,18 @@ class ConditionChecker:
         yield from self._compare_values(actual, values, "op_defaults")
 
     def check_unchanged(self, names: str | list[str], /) -> Iterator[ConditionResult]:
-        """Check that parts of the configuration are as they were at the start. Each name is an ID, or "all"."""
+        """Check that parts of the configuration are as they were at the start. Each name is an ID, or "all".
+
+        "configuration" is "all" with the node attributes, the alerts, and the fencing levels.
+        """
         initial = get_current_cib(self._session.replay.initial_world)
         current = get_current_cib(self._session.world)  # Stopping every node does not change the configuration.
         if initial is None or current is None:
             raise NoClusterError
         changes = list_changed_ids(initial, current)
-        changed = [name for name in changes if names == "all" or name in list_items(names)]
+        if names == "configuration":
+            changes += list_changed_extras(initial, current)
+        changed = [name for name in changes if names in ("all", "configuration") or name in list_items(names)]
         yield self._report(not changed, "changed" if changed else "unchanged", names=format_list(changed, self._lang))
 
     # Nodes
@@ -662,7 +670,7 @@ class ConditionChecker:
     def check_check(self, name: str, **arguments: Any) -> Iterator[ConditionResult]:
         """Run one of the named checks, which are written in Python."""
         if name in OBSERVATIONS:
-            observation = OBSERVATIONS[name](self._session, self._lang)
+            observation = OBSERVATIONS[name](self._session, self._lang, **arguments)
             yield ConditionResult(not observation, observation)
         else:
             yield ConditionResult(CHECKS[name](self._session, **arguments))
@@ -679,38 +687,54 @@ class ConditionChecker:
         command: str = "",
         changes: bool = False,
         off: str = "",
+        echo: bool = True,
     ) -> Iterator[ConditionResult]:
         """Check that the learner ran a matching command, optionally before the primitive `before` first started.
 
         `command` matches a program that ran, whose own node and status then count. `pattern` matches the typed text.
+        Without `echo`, output that the learner has only typed into ``echo`` does not count.
         """
 
         def is_outcome(node: str, exit_status: int) -> bool:
             return (not on or node in self._list_nodes(on)) and matches_value(str(exit_status), status)
 
-        def is_match(step: Step) -> bool:
+        def is_match(step: Step, printed: str) -> bool:
             action = step.input.action
             if not isinstance(action, RunAction) or (off and step.world.machines[off].on):
                 return False
             # `typed` has the lines that were entered at the command's prompts, such as that of crm.
             if not re.search(pattern, " ".join([action.line, *map(str, action.typed or ())])):
                 return False
-            if not re.search(output, step.result.stdout + step.result.stderr, re.MULTILINE):
+            if not re.search(output, printed, re.MULTILINE):
+                return False
+            if not echo and re.search(output, read_echoed_text(step), re.MULTILINE):
                 return False
             if not (command or changes):
                 return is_outcome(action.node, step.result.exit)
             matches = (each for each in iter_commands(step) if re.match(command, each.line))
             return any(is_outcome(run.node, code) and (run.has_intervened or not changes) for _, code, run in matches)
 
-        # Only the steps up to and including the one in which `before` starts count.
+        steps = self._list_steps_until_start(before)
+        if any(is_match(step, step.result.stdout + step.result.stderr) for step in steps):
+            yield self._report(True, "ran")
+            return
+        # Running a command again is slow, so only the last ones are examined for output that a filter has hidden.
+        recent = [step for step in steps if step.programs][-_MAX_RERUN_STEPS:] if output else []
+        hidden = (line for step in recent for line, printed in iter_unfiltered_outputs(step) if is_match(step, printed))
+        if line := next(hidden, ""):
+            yield self._report(False, "output_hidden", command=line)._replace(is_about_form=True)
+        else:
+            yield self._report(False, "not_run")
+
+    def _list_steps_until_start(self, primitive: str) -> list[Step]:
+        """List the steps up to and including the one in which a primitive starts, or else all of them."""
         steps = []
         for step in self._session.history:
             steps.append(step)
             operations = (record for record in step.records if isinstance(record, OperationStartRecord))
-            if any((record.resource, record.operation) == (before, "start") for record in operations):
+            if any((record.resource, record.operation) == (primitive, "start") for record in operations):
                 break
-        met = any(map(is_match, steps))
-        yield self._report(met, "ran" if met else "not_run")
+        return steps
 
     def check_answer(self, match: str | list[str], last: bool = False) -> Iterator[ConditionResult]:
         """Check that the answer has the time and the groups of a match in the journals of the initial cluster."""
@@ -720,6 +744,10 @@ class ConditionChecker:
             yield self._report(False, "no_answer")
         elif expected.matches(given):
             yield self._report(True, "answer")
+        elif expected.lacks_only_seconds(given):
+            yield self._report(False, "no_seconds")._replace(is_about_form=True)
+        elif expected.is_incomplete(given):
+            yield self._report(False, "incomplete_answer")._replace(is_about_form=True)
         else:
             yield self._report(False, "wrong_answer")
 
@@ -777,4 +805,6 @@ class ConditionChecker:
     def check_downtime(self, max: float) -> Iterator[ConditionResult]:
         """Check that the website was down for at most `max` seconds."""
         seconds = format_seconds(queries.measure_downtime(self._session))  # The rounded figure counts.
-        yield self._report(float(seconds) <= max, "downtime", seconds=seconds)
+        met = float(seconds) <= max
+        standby = "" if met else queries.find_standby_in_outage(self._session)
+        yield self._report(met, "downtime_in_standby" if standby else "downtime", seconds=seconds, node=standby)

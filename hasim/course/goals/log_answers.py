@@ -63,6 +63,27 @@ class LogAnswer(NamedTuple):
                 return False
         return True
 
+    def lacks_only_seconds(self, given: Sequence[str]) -> bool:
+        """Return whether an answer has the correct names, and the correct hour and minute without any seconds."""
+        time, *names = given
+        if find_time_of_day(time) is not None:
+            return False
+        for each in self.times:
+            seconds = (find_time_of_day(each) or 0) % 60
+            completed = re.sub(
+                r"(?<![\d:])(\d\d?) ?[:時] ?(\d\d?)分?", rf"\1:\2:{seconds:02}", normalize("NFKC", time), count=1
+            )
+            if self.matches([completed, *names]):
+                return True
+        return False
+
+    def is_incomplete(self, given: Sequence[str]) -> bool:
+        """Return whether an answer leaves fields empty, and the others are correct."""
+        fields = [*given, *[""] * (len(self.words) - len(given))]
+        return not all(fields) and self.matches(
+            [field or word for field, word in zip(fields, self.words, strict=False)]
+        )
+
     def _find_names(self, text: str, name: str) -> set[str]:
         """Return the words of a text that are of the same kind as `name`, such as all node names, in lowercase."""
         # A pasted line can mention two nodes, and the question's pattern selects the one that is meant.

@@ -10,8 +10,10 @@ from typing import Final, NamedTuple
 
 from hasim.core.cib.duration import parse_duration
 from hasim.core.cib.value_parsing import is_true
+from hasim.course.goals import dry_runs
 from hasim.course.goals.changes import normalize_element
-from hasim.course.goals.commands import has_simulated_after, has_simulated_location, has_started_at_boot
+from hasim.course.goals.commands import has_moved_without_ban, has_started_at_boot
+from hasim.course.goals.fence_loop import find_fence_loop
 from hasim.course.goals.queries import (
     find_element,
     fork_at_start,
@@ -21,9 +23,10 @@ from hasim.course.goals.queries import (
     has_event,
     iter_records,
 )
+from hasim.course.goals.saved_files import describe_saved_file
 from hasim.explain.mistakes.cib_hazards import find_long_fence_delay, read_fence_delays
 from hasim.explain.runtime_facts import unpack_now
-from hasim.i18n import translate
+from hasim.i18n import join_sentences, translate
 from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
@@ -329,6 +332,15 @@ def can_log_in(session: Session) -> bool:
     return False
 
 
+def describe_fence_loop(session: Session, lang: str) -> str:
+    """Say which node comes back from being fenced and fences another while a link is cut, or return ""."""
+    loop = find_fence_loop(session.world)
+    if loop is None:
+        return ""
+    test = translate("harm.link_cut", lang, node=loop.isolated)
+    return join_sentences([test, translate("harm.fence_loop", lang, node=loop.returned, other=loop.victim)], lang)
+
+
 def recovers_in_order(session: Session, first: str, then: str) -> bool:
     """Return whether a failure of `first` stops `then` before it and restarts `then` after it."""
     # An optional order also applies when both resources move, so `first` must recover in place.
@@ -381,7 +393,6 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "moved-after-crashes": has_moved_after_crashes,
     "worker-runs-once": lambda session: len(list_process_nodes(session)) == 1,
     "worker-recovers": recovers_on,
-    "agent-passes-test": lambda session: not describe_manual_test(session, "en"),
     "agent-not-simulated": lambda session: any(run_manual_test(session, node).is_unsupported for node in session.nodes),
     "agent-leaves-process": lambda session: any(_leaves_process(session, node) for node in session.nodes),
     "agent-correct-once": lambda session: sum(_is_agent_correct(session, node) for node in session.nodes) == 1,
@@ -392,12 +403,20 @@ CHECKS: Final[Mapping[str, Callable[..., bool]]] = {
     "delay-favors": is_favored_by_delay,
     "long-fencing-delay": lambda session: any(find_long_fence_delay(session.world, node) for node in session.nodes),
     "recovers-in-order": recovers_in_order,
-    "simulated-after": has_simulated_after,
-    "simulated-location": has_simulated_location,
+    "simulated-after": dry_runs.has_simulated_after,
+    "simulated-location": dry_runs.has_simulated_location,
+    "simulated-first": dry_runs.has_simulated_first,
+    "moved-without-ban": has_moved_without_ban,
     "started-at-boot": has_started_at_boot,
     "same-resources": has_same_resources,
     "unchanged": is_unchanged,
 }
 """The checks by name. Each takes the session and the other keys of its table."""
-OBSERVATIONS: Final[Mapping[str, Callable[[Session, str], str]]] = {"agent-passes-test": describe_manual_test}
-"""For some checks, a function that says in a language why the check fails, or returns "" if it passes."""
+OBSERVATIONS: Final[Mapping[str, Callable[..., str]]] = {
+    "agent-passes-test": describe_manual_test,
+    "no-fence-loop": describe_fence_loop,
+    "saved-file": describe_saved_file,
+    "simulated-only-location": dry_runs.describe_location_run,
+    "simulated-only-resource": dry_runs.describe_resource_run,
+}
+"""Further checks, which also take a language. Each says why it fails, or returns "" if it passes."""

@@ -17,8 +17,9 @@ from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.linux.time_formats import get_timezone
-from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running
+from hasim.simulator.stack.status.cluster_status import ClusterStatus, find_running, read_statuses
 from hasim.simulator.stack.status.http_client import ADDRESS, OK, request_page
+from hasim.simulator.stack.status.records import ClientRecord
 from hasim.simulator.stack.world import Simulation, World
 
 if TYPE_CHECKING:
@@ -129,6 +130,28 @@ def measure_downtime(session: Session) -> float:
             uptime_ms += max(0, until_ms - since_ms)
     elapsed_ms = session.world.time - start_ms
     return (elapsed_ms - uptime_ms) / 1000
+
+
+def find_standby_in_outage(session: Session) -> str:
+    """Return a node that was in standby mode when the website went down on another node, or ""."""
+    server = get_serving_node(fork_at_start(session))
+    before = session.replay.initial_world
+    for step in session.history:
+        for record in step.records:
+            if not isinstance(record, ClientRecord) or record.address != VIRTUAL_ADDRESS:
+                continue
+            if record.seen == OK:
+                server = record.servers[0]
+            # A step can end the standby mode of a node before it causes the outage.
+            elif idle := (_find_standby_nodes(before) & _find_standby_nodes(step.world)) - {server}:
+                return min(idle)
+        before = step.world
+    return ""
+
+
+def _find_standby_nodes(world: World) -> set[str]:
+    statuses = read_statuses(world).values()
+    return {node for status in statuses for node, state in status.nodes.items() if state == "standby"}
 
 
 def was_multiple_active(session: Session, resource: str) -> bool:

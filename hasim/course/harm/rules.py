@@ -7,10 +7,10 @@ from typing import Any, Final, NamedTuple
 
 from hasim.core.moves import PREFERENCE_PREFIX
 from hasim.course.exercise import Inputs
+from hasim.course.goals.fence_loop import find_fence_loop
 from hasim.course.goals.queries import can_be_fenced
 from hasim.course.harm.comparison import SurveyComparison
 from hasim.course.harm.damage import compare_files, compare_firewalls
-from hasim.course.harm.fence_loop import find_fence_loop
 from hasim.course.harm.survey import Aspect, Survey, apply_inputs, list_reboot_inputs, read_corosync
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.machine_hazards import find_corosync_hazards

@@ -28,8 +28,8 @@ from hasim.course.goals.constraints import (
     list_resources,
     unpack_with_constraints,
 )
+from hasim.course.goals.fence_loop import FenceLoop, find_fence_loop
 from hasim.course.goals.values import matches_value
-from hasim.course.harm.fence_loop import FenceLoop, find_fence_loop
 from hasim.explain.mistakes.checks import Mistake
 from hasim.explain.mistakes.cib_hazards import MAX_MONITOR_TIMEOUT_SECONDS, list_monitors, read_fence_delays
 from hasim.explain.mistakes.hazards import find_hazards

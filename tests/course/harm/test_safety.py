@@ -1,11 +1,14 @@
 """The checks that apply to every task: the fence loop, and what an answer does behind the cluster's back."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
 from hasim import Session
 from hasim.course import load_task
+from hasim.course.activities.factory import build_task
+from hasim.course.lessons.registry import find_revisions
 from hasim.i18n import translate
 
 pytestmark = pytest.mark.slow
@@ -32,6 +35,12 @@ def check_as_earlier_release(attempt):
 
 def test_fence_loop_fails_new_work_but_not_that_of_an_earlier_release():
     attempt = answer("exam/protect", SWITCH, "crm configure property stonith-enabled=true")
+    assert [text for text, is_met in attempt.check().goals if not is_met] == [
+        "a fenced node that boots while it is still cut off does not fence the others"
+    ]
+    # The earlier revisions leave this requirement to the shared goal.
+    tables = [table for table in find_revisions("exam/protect").values() if "no-fence-loop" not in str(table)]
+    attempt = replace(attempt, exercise=build_task("exam/protect", tables[-1]))
     result = attempt.check()
     assert result.goals[-1] == (translate("harm.goal", "en"), False)
     assert translate("harm.quorum_ignored", "en") in result.hint
