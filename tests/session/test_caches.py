@@ -145,7 +145,7 @@ def test_random_session_is_the_same_without_caches(number: int) -> None:
 
 
 def empty_containers(value: Any, seen: dict[int, Any]) -> None:
-    """Empty every dict, list, and set that the public attributes of a value lead to, outside the immutable snapshots."""
+    """Empty every container that the public attributes of a value lead to, outside the immutable snapshots."""
     if id(value) in seen or isinstance(value, str | int | float | Element | EventRecord | None):
         return
     seen[id(value)] = value
