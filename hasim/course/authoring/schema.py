@@ -348,10 +348,9 @@ def _describe_forms(activity: Table) -> dict[str, Schema]:
     # The keys that are specific to each form.
     optional_condition = _if_else({"maxProperties": 0}, {}, _CONDITION)
     goal_hints = {"hints": _HINTS, "skip_hint_if": _describe_list({"type": "object"} | optional_condition)}
-    step: dict[str, Schema] = {"hints": _HINTS, "node": _NODE, "terminal": BOOLEAN}
+    step: dict[str, Schema] = {**goal_hints, "node": _NODE, "terminal": BOOLEAN}
     step["goals"] = _allow_list(_describe_conditions(goal_texts | goal_hints)) | {"minItems": 1}
     step["cautions"] = cautions
-    step["skip_hint_if"] = _describe_list(_if_table(optional_condition, goal_number))
     exercise = {
         "goals": goals,
         "cautions": cautions,

@@ -9,6 +9,7 @@ from hasim.course import TaskAttempt, grade_session, load_task
 from hasim.course.activities.factory import build_task
 from hasim.course.activities.task import list_observations
 from hasim.course.authoring.schema import compile_activity
+from hasim.course.errors import TableError
 from hasim.course.goals.conditions import ConditionChecker
 from hasim.course.lessons.checkpoints import RecordedCell
 from hasim.lab.lesson.task_card import mark_goals
@@ -16,8 +17,6 @@ from hasim.lab.lesson.task_card import mark_goals
 STEP = """
 text = "Empty node2, and set two limits."
 solution = "true"
-hints = ["old style"]
-skip_hint_if = [3]
 
 [[goals]]
 node = { name = "node2", state = "standby" }
@@ -34,6 +33,7 @@ skip_hint_if = [{}, { resource = { id = "httpd", meta.migration-threshold = 3 } 
 [[goals]]
 resource = { id = "httpd", meta.failure-timeout = "1h" }
 hint = "Third rule."
+hints = ["third"]
 """
 STANDBY = "crm node standby node2"
 LIMIT = "crm resource meta httpd set migration-threshold 2"
@@ -49,7 +49,7 @@ def start(source: str, *lines: str) -> TaskAttempt:
 
 @pytest.mark.parametrize(
     ("lines", "rule", "hint"),
-    [([], "First", "first"), ([STANDBY], "Second", "second"), ([STANDBY, LIMIT], "Third", "old style")],
+    [([], "First", "first"), ([STANDBY], "Second", "second"), ([STANDBY, LIMIT], "Third", "third")],
 )
 def test_only_the_first_unmet_goal_has_hints(lines: list[str], rule: str, hint: str) -> None:
     attempt = start(STEP, *lines)
@@ -58,6 +58,15 @@ def test_only_the_first_unmet_goal_has_hints(lines: list[str], rule: str, hint: 
     assert task.list_hints("en", session) == [hint]
     assert [text for text in task.list_advice(session, result, "en") if "rule" in text] == [result.hint]
     assert result.hint.endswith(f"{rule} rule.")
+
+
+def test_goal_number_of_a_hint_works_only_in_a_lesson_that_is_already_compiled() -> None:
+    table = tomllib.loads(STEP) | {"hints": ["numbered"], "skip_hint_if": [2]}
+    with pytest.raises(TableError, match="expected a table"):
+        compile_activity("mine/a", table)
+    task = build_task("mine/a", table)
+    assert task.list_hints("en", start(STEP).session) == ["first"]
+    assert task.list_hints("en", start(STEP, STANDBY).session) == ["numbered", "second"]
 
 
 def test_goal_is_not_tested_until_the_one_that_it_needs_is_met() -> None:
