@@ -31,7 +31,7 @@ def add_arguments(parser: CommandParser) -> None:
     mode.add_argument("--stamp", action="store_true", help="mark all translations as up to date")
     parser.add_argument("--force", action="store_true", help="also verify and record the unchanged parts")
     parser.add_argument(
-        "--student", metavar="FOLDER", type=Path, help="also write a copy without the graded tasks' solutions to FOLDER"
+        "--student", metavar="FOLDER", type=Path, help="also write a copy without graded solutions or answers to FOLDER"
     )
 
 
@@ -62,7 +62,7 @@ def run(args: Namespace) -> ExitStatus:
         files = simulated | files
         source_of |= dict.fromkeys(simulated, build.path)
     for lesson in lessons:
-        copies = lesson.render_student_copy(files, args.student)
+        copies = lesson.render_student_copy(files, args.student, _report)
         files |= copies
         source_of |= dict.fromkeys(copies, lesson.path)
     changed = {path: text for path, text in files.items() if not path.exists() or path.read_bytes() != text.encode()}

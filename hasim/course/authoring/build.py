@@ -15,7 +15,7 @@ from hasim.course.authoring.schema import compile_activity
 from hasim.course.authoring.self_test import verify_activity
 from hasim.course.authoring.source import Block, SourceError
 from hasim.course.authoring.stamps import check_stamps, write_stamps
-from hasim.course.authoring.student_copy import remove_solutions
+from hasim.course.authoring.student_copy import list_revealing_values, remove_solutions
 from hasim.course.errors import ExerciseError, KeyPath, TableError
 from hasim.course.exercise import ExerciseSetup
 from hasim.course.lessons.checkpoints import RecordedCell, format_cells, parse_cells
@@ -266,9 +266,14 @@ class LessonBuild(Build):
             for cause in list_causes(session):
                 report(cause)
 
-    def render_student_copy(self, files: Mapping[Path, str], folder: Path) -> dict[Path, str]:
+    def render_student_copy(self, files: Mapping[Path, str], folder: Path, report: Reporter) -> dict[Path, str]:
         """Return the files to hand out in `folder`. `files` has the results of `render` and `simulate`."""
         lesson = self.lesson
+        for name, table in lesson.activities.items():
+            for placeholder in list_revealing_values(name, table):
+                place = f"{self.path}:{self._blocks[name].find_line(('values',))}"
+                problem = f"the student copy keeps the values of {placeholder}, which may give the answer"
+                report(f"{place}: warning: {problem}")
         paths = [*map(self._get_notebook_path, lesson.editions), *map(lesson.get_checkpoints_path, lesson.setups)]
         copies = {folder / path.name: files.get(path) or read_text(str(path)) for path in paths}
         return copies | {folder / self._target.name: _format_compiled(remove_solutions(self._compiled))}

@@ -122,6 +122,8 @@ class SessionGrade:
         The title of the exercise and, if it is a question, its text as Markdown.
     correct_answer : str
         The label of the correct choice, if the learner's is wrong.
+    explanation : str
+        The author's reason for the correct answer to a question, or ``""``.
     advice : tuple of str
         The hints for an unsolved task or a wrong answer.
     seed : int or None
@@ -180,6 +182,7 @@ class SessionGrade:
     is_practice_exam: bool = False
     purposes: tuple[str, ...] = ()
     sample_actions: tuple[str, ...] = ()
+    explanation: str = ""
 
     @property
     def is_attempt(self) -> bool:
@@ -486,6 +489,7 @@ def _add_answer(grade: SessionGrade, quiz: Question, answer: str, header: Table,
     return replace(
         grade,
         question=quiz.text.render(lang),
+        explanation=quiz.explanation.render(lang),
         answer=shorten(answer),
         answer_label=shorten(quiz.format_choice(answer, lang)),
         correct_answer="" if grade.done else quiz.format_choice(quiz.solve(), lang),

@@ -63,14 +63,15 @@ def _compare_attempts(attempts: list[SessionGrade], starts: Starts) -> Iterator[
             continue
         same_seed = first.seed == second.seed and first.seed not in common_seeds and not handed_out
         both_saw_solution = first.uses_solution and second.uses_solution
-        if not (same_id or same_seed):  # The actions alone must be unusual, and not from Show me.
+        has_origin = same_id or same_seed
+        if not has_origin:  # The actions alone must be unusual, and not from Show me.
             shared_rare = rare.intersection(actions, other_actions)
             if both_saw_solution or len(shared_rare) < MIN_RARE_ACTIONS:
                 continue
         blocks = SequenceMatcher(None, actions, other_actions).get_matching_blocks()
         shared = sum(block.size for block in blocks)
         shorter = min(len(actions), len(other_actions))  # Padding a copy does not hide it.
-        if same_id or same_seed or shared >= max(MIN_SHARED_ACTIONS, MIN_SHARED_FRACTION * shorter):
+        if has_origin or shared >= max(MIN_SHARED_ACTIONS, MIN_SHARED_FRACTION * shorter):
             yield SimilarPair(first.exercise, first.learner, second.learner, same_seed, shared, same_id)
 
 
