@@ -158,7 +158,7 @@ def _run_server(
 ) -> Iterator[subprocess.Popen[bytes]]:
     """Start a server in a subprocess, wait until `probe` responds, and stop the server on exit."""
     folders = {"JUPYTER_CONFIG_DIR": "", "JUPYTER_RUNTIME_DIR": "run", "IPYTHONDIR": "ipython"}
-    folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
+    folders |= {"JUPYTERLAB_SETTINGS_DIR": "lab", "JUPYTERLAB_WORKSPACES_DIR": "workspaces", "JUPYTER_DATA_DIR": "data"}
     environment = os.environ | {name: str(settings / part) for name, part in folders.items()}
     environment |= {name: str(value) for name, value in variables.items()}
     with (settings / "server.log").open("w") as log:

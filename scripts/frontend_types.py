@@ -36,6 +36,7 @@ from hasim.lab.panels.plots import PlotReply
 from hasim.lab.panels.terminal_messages import TerminalEditorCode, TerminalMessage
 from hasim.lab.panels.what_if import ComparisonReply
 from hasim.lab.record import RecordMessage
+from hasim.lab.removed_work import RemovalReport
 from hasim.lab.widgets.frontend_widget import FrontendWidget
 from hasim.lab.widgets.input_listener import MenuMessage
 from hasim.views.palette import PALETTE_CSS
@@ -49,6 +50,7 @@ ROOTS = (
     ComparisonReply,
     DockState,
     KernelReport,
+    RemovalReport,
     MenuMessage,
     PlotReply,
     RecordMessage,

@@ -5,10 +5,13 @@ import { strToU8, zipSync } from "fflate";
 import { readSavedFile, writeArchive } from "../src/extension/backup_archive";
 import {
   compareCopies,
+  DELETED_CELLS_KEY,
   findReplacedCells,
   includesWork,
   isCopyOf,
   parseNotebook,
+  removeWork,
+  restoreWork,
 } from "../src/extension/backup_content";
 
 const formatNotebook = (cell: unknown) =>
@@ -20,6 +23,29 @@ function readLesson(name: string) {
   assert.ok(notebook);
   return notebook;
 }
+
+test("restoring removed work keeps the edits made since, and trusts no output more than before", () => {
+  const outputs = [{ output_type: "stream", name: "stdout", text: "done" }];
+  const cells = ["first", "own", "edited", "dropped"].map((id) => ({ ...CELL, id, source: id, outputs }));
+  const metadata = { hasim_record: { changes: { a: 1 } } };
+  const saved = { nbformat: 4, nbformat_minor: 5, metadata: { ...metadata, [DELETED_CELLS_KEY]: ["own"] }, cells };
+  const [first, edited] = removeWork({ ...saved, metadata }, ["own"]).cells;
+  const later = [
+    { ...first, metadata: { trusted: true } },
+    { ...edited, source: "new" },
+    { ...CELL, id: "added" },
+  ];
+  const restored = restoreWork({ ...saved, metadata: {}, cells: later }, saved);
+  assert.deepEqual(restored.metadata, metadata);
+  assert.equal(restored.cells[0].metadata.trusted, false);
+  const describe = (cell: Record<string, unknown>) => [cell.id, cell.source, cell.outputs];
+  assert.deepEqual(restored.cells.map(describe), [
+    ["first", "first", outputs],
+    ["own", "own", outputs],
+    ["edited", "new", []],
+    ["added", "", []],
+  ]);
+});
 
 test("damaged notebooks are rejected", () => {
   const cells = [null, { ...CELL, source: 1 }, { ...CELL, outputs: [{}] }, { ...CELL, cell_type: "other" }];

@@ -8,6 +8,7 @@ magics        The cell magics
 page          The page's requests, and the complete state that answers them
 record        Sessions and answers in the notebook's metadata
 record_folder The other copies of a record on disk
+removed_work  The backups that Remove My Work makes
 private_api   Each use of a private Jupyter API, with its reason
 ============= =============================================================
 """

@@ -32,9 +32,11 @@ from hasim.lab.magics.registration import register_magics
 from hasim.lab.magics.shell import run_shell_magic
 from hasim.lab.notebook import OPEN_CELL_PREFIX, PAGE, get_cell_text, get_request_metadata, send_to_page
 from hasim.lab.record import RECORD
+from hasim.lab.removed_work import RemovedWork
 from hasim.lab.widgets.static_copy import LIVE_WIDGETS
 
 REPLY_TARGET: Final = "hasim.reply"
+_notebook_parts: list[str] = []
 
 
 class KernelReport(TypedDict):
@@ -122,19 +124,65 @@ def update_lesson(path: str, saved: Notebook) -> None:
     send_to_page(REPLY_TARGET, update)
 
 
-def keep_replaced_notebook(relative_path: str, notebook: Notebook) -> None:
-    """Back up a notebook that the page is about to replace, and reply with the name of the copy."""
+def receive_notebook_part(offset: int, part: str) -> None:
+    """Collect a notebook for the next call. With its outputs, it can be larger than a server lets a message be."""
+    if offset == 0:
+        _notebook_parts.clear()
+    _notebook_parts.append(part)
+
+
+def _take_notebook() -> str:
+    """Return the notebook that the page has just sent. Raise ValueError if a part is missing."""
+    text = "".join(_notebook_parts)
+    _notebook_parts.clear()
+    json.loads(text)
+    return text
+
+
+def keep_replaced_notebook(relative_path: str) -> None:
+    """Back up a notebook that the page has sent and is about to replace, and reply with the name of the copy."""
     path = get_notebook_folder() / relative_path
-    backup = back_up_notebook(path.parent, Path(path.name), json.dumps(notebook).encode())
+    backup = back_up_notebook(path.parent, Path(path.name), _take_notebook().encode())
     send_to_page(REPLY_TARGET, {"backup": backup.as_posix()})
 
 
-def remove_work(file_name: str, notebook: Notebook) -> None:
-    """Back up the notebook as `keep_replaced_notebook` does, and then forget its work and take its Boards away."""
-    keep_replaced_notebook(file_name, notebook)
+def remove_work(file_name: str, is_displaced: bool) -> None:
+    """Back up the notebook that the page has sent, forget its work, take its Boards away, and `report_removal`."""
+    removed = RemovedWork(file_name)
+    removed.keep(_take_notebook(), is_displaced=is_displaced)
+    removed.delete_autosaves()
     for view in tuple(kernel.VIEWS):
         DOCK.remove(view)
     RECORD.remove_work()
+    report_removal(file_name)
+
+
+def report_removal(file_name: str) -> None:
+    """Reply whether a notebook has removed work."""
+    send_to_page(REPLY_TARGET, RemovedWork(file_name).report())
+
+
+def dismiss_removal(file_name: str) -> None:
+    """Stop announcing that a notebook's work was removed."""
+    RemovedWork(file_name).mark_read()
+
+
+def read_removal(file_name: str) -> None:
+    """Reply with the number and the notebook of the removal to restore next."""
+    number, text = RemovedWork(file_name).read_last()
+    send_to_page(REPLY_TARGET, {"number": number, "text": text})
+
+
+def restore_autosaves(file_name: str, number: int) -> None:
+    """Put back the autosave files of a removal, and `report_removal`."""
+    RemovedWork(file_name).restore_autosaves(number)
+    report_removal(file_name)
+
+
+def discard_removal(file_name: str, number: int) -> None:
+    """Delete a removal that the page has restored and saved, and `report_removal`."""
+    RemovedWork(file_name).discard(number)
+    report_removal(file_name)
 
 
 def choose_board(key: str) -> None:
@@ -211,16 +259,22 @@ _FUNCTIONS: Final[dict[str, Callable[..., None]]] = {
     for function in (
         choose_board,
         connect,
+        discard_removal,
         dismiss_backup,
+        dismiss_removal,
         finish_resuming,
         follow_text,
         keep_replaced_notebook,
         mark_saved,
+        read_removal,
+        receive_notebook_part,
         remove_work,
         reopen_board,
         report_history,
+        report_removal,
         report_state,
         resend_widgets,
+        restore_autosaves,
         set_browser_records,
         skip_card,
         switch_to_backup,

@@ -10,7 +10,7 @@ import { Signal } from "@lumino/signaling";
 import { Widget } from "@lumino/widgets";
 import { createBox, createButton, createElement, createNotice } from "../dom";
 import { FileError, isArchive, readSavedFile, type SavedNotebook } from "./backup_archive";
-import { compareCopies, hasWork, isCopyOf, parseNotebook, removeOutputs } from "./backup_content";
+import { compareCopies, hasWork, isCopyOf, parseNotebook } from "./backup_content";
 import { checkCopies, isCopyForFile } from "./backup_copies";
 import { downloadWork } from "./backup_download";
 import { MESSAGES } from "./backup_messages";
@@ -239,7 +239,8 @@ class Backup {
   private async backUp(path: string, content: INotebookContent): Promise<boolean> {
     const relativePath = PathExt.relative(this.target.folder, path);
     await this.panel.sessionContext.ready;
-    return !!(await this.connection.request("keep_replaced_notebook", relativePath, removeOutputs(content)));
+    this.connection.sendNotebook(content);
+    return !!(await this.connection.request("keep_replaced_notebook", relativePath));
   }
 
   /** Return whether the page may write to its server. A stale page already says why it may not. */

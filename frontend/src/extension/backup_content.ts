@@ -1,11 +1,12 @@
 // Checks the content of a notebook that comes from a file or from the browser's storage.
 
-import type { ICell, INotebookContent, IOutput } from "@jupyterlab/nbformat";
+import type { ICell, INotebookContent } from "@jupyterlab/nbformat";
 
 /** Jupyter takes an output of any other type for harmless and signs its notebook, but some versions render it. */
 export const OUTPUT_TYPES: unknown[] = ["display_data", "execute_result", "stream", "error"];
 export const WIDGET_STATE_KEY = "widgets";
-const RECORD_MIME_TYPE = "application/vnd.hasim.record+json";
+/** The metadata of a backup that lists the cells which were deleted together with the work. */
+export const DELETED_CELLS_KEY = "hasim_deleted_cells";
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -52,14 +53,6 @@ export function hasWork({ metadata: { hasim_record: record } }: Pick<INotebookCo
   return isObject(record) && ("changes" in record || !("screen" in record));
 }
 
-/** Return a notebook without its outputs, which are large. Those in which another front end has saved work stay. */
-export function removeOutputs(notebook: INotebookContent): INotebookContent {
-  const hasRecord = ({ data }: IOutput) => isObject(data) && RECORD_MIME_TYPE in data;
-  const clear = (cell: ICell) =>
-    cell.cell_type === "code" ? { ...cell, outputs: (cell.outputs as IOutput[]).filter(hasRecord) } : cell;
-  return { ...notebook, cells: notebook.cells.map(clear) };
-}
-
 /** Return a notebook without any trace of its use, and without the cells that have these IDs. */
 export function removeWork(notebook: INotebookContent, cellIds: unknown[]): INotebookContent {
   const { hasim_record, [WIDGET_STATE_KEY]: widgets, ...metadata } = notebook.metadata;
@@ -69,6 +62,28 @@ export function removeWork(notebook: INotebookContent, cellIds: unknown[]): INot
     return { ...cell, metadata: rest, ...(cell.cell_type === "code" && { outputs: [], execution_count: null }) };
   });
   return { ...notebook, metadata, cells };
+}
+
+/** Undo `removeWork`, given the notebook as it was before. Cells that were edited, added, or deleted since stay so. */
+export function restoreWork(current: INotebookContent, saved: INotebookContent): INotebookContent {
+  const blank = removeWork(current, []);
+  const isSame = (cell: ICell, other: ICell) =>
+    cell.id === other.id && cell.cell_type === other.cell_type && getSource(cell) === getSource(other);
+  const cells = blank.cells.map((cell): ICell => {
+    const earlier = saved.cells.find((other) => isSame(cell, other));
+    if (!earlier) return cell;
+    const trusted = earlier.metadata.trusted === true; // it applies to the outputs
+    return { ...earlier, metadata: { ...earlier.metadata, ...cell.metadata, trusted } };
+  });
+  const deletedIds: unknown[] = [saved.metadata[DELETED_CELLS_KEY]].flat();
+  let position = 0;
+  for (const cell of saved.cells) {
+    const index = cells.findIndex(({ id }) => id === cell.id);
+    if (index >= 0) position = index + 1;
+    else if (deletedIds.includes(cell.id)) cells.splice(position++, 0, cell);
+  }
+  const { hasim_record } = saved.metadata;
+  return { ...blank, metadata: { ...blank.metadata, ...(hasim_record && { hasim_record }) }, cells };
 }
 
 /** Return the edition and the name of a lesson, such as "en/01-failover", or undefined for any other notebook. */

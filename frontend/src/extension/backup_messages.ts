@@ -36,10 +36,15 @@ const en = {
   removeMenu: "Remove My Work…",
   removeTitle: "Remove your work from this notebook?",
   removeBody:
-    "Your attempts, answers, progress, and all outputs will be removed, and the kernel will restart. Edits to cells stay. A backup is kept outside the notebook.",
+    "Your attempts, answers, progress, and all outputs will be removed, and the kernel will restart. Edits to cells stay. You can undo this.",
   removeCells: (count: number) => `Also delete the code cells that you added (${count})`,
-  removed: (file: string) =>
-    `Your work was removed. To get it back, remove “.bak” from the name of ${file}, and open it.`,
+  removed: "Your work was removed from this notebook, its checkpoint, and its autosaves.",
+  undo: "Undo",
+  restoreMenu: "Restore Removed Work",
+  restored: "Your work is back.",
+  exchanged:
+    "Your earlier work is back. What you did since is kept, and File > Restore Removed Work brings back each in turn.",
+  notRestored: "Your work was not restored, and nothing was lost. Reload the page, and try again.",
   notRemoved: "Your work was not removed, because no backup could be made.",
   cancel: "Cancel",
   close: "Close",
@@ -100,9 +105,16 @@ const ja: typeof en = {
   removeMenu: "ノートブックから作業内容を削除…",
   removeTitle: "このノートブックから作業内容を削除しますか？",
   removeBody:
-    "解答、進捗、すべての出力を削除し、カーネルを再起動します。セルの編集内容は残ります。バックアップはノートブックの外に保存されます。",
+    "解答、進捗、すべての出力を削除し、カーネルを再起動します。セルの編集内容は残ります。この操作は元に戻せます。",
   removeCells: (count) => `自分で追加したコードセル（${count} 個）も削除する`,
-  removed: (file) => `作業内容を削除しました。元に戻すには、${file} の名前から「.bak」を除いて開いてください。`,
+  removed: "このノートブックと、そのチェックポイント、自動保存のファイルから作業内容を削除しました。",
+  undo: "元に戻す",
+  restoreMenu: "削除した作業内容を復元",
+  restored: "作業内容を復元しました。",
+  exchanged:
+    "以前の作業内容を復元しました。その後の作業内容も保存してあり、File > 削除した作業内容を復元 で順に呼び出せます。",
+  notRestored:
+    "作業内容を復元できませんでした。失われたものはありません。ページを再読み込みして、もう一度お試しください。",
   notRemoved: "バックアップを作成できなかったため、作業内容は削除していません。",
   cancel: "キャンセル",
   close: "閉じる",

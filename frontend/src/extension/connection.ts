@@ -2,10 +2,11 @@
 // start, page load and interruption, and the kernel answers it with its complete state.
 // This module has all the code that the page asks the kernel to execute. Anything else is data in a request's metadata.
 
+import type { INotebookContent } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import type { Contents, Kernel, KernelMessage } from "@jupyterlab/services";
 import { Signal } from "@lumino/signaling";
-import type { KernelReport } from "../generated/messages";
+import type { KernelReport, RemovalReport } from "../generated/messages";
 import { RECONNECTED_EVENT } from "../widgets/host";
 import type { FileGuard } from "./file_guard";
 import { getRecordState } from "./record_state";
@@ -23,10 +24,12 @@ type Command =
   | "connect"
   | "choose_board"
   | "dismiss_backup"
+  | "dismiss_removal"
   | "mark_saved"
   | "switch_to_backup"
   | "finish_resuming"
   | "follow_text"
+  | "receive_notebook_part"
   | "reopen_board"
   | "resend_widgets"
   | "set_browser_records"
@@ -35,7 +38,11 @@ type Command =
 /** The functions of `hasim.lab.page` that reply, and their replies. */
 interface Replies {
   keep_replaced_notebook: { backup: string };
-  remove_work: { backup: string };
+  remove_work: RemovalReport;
+  report_removal: RemovalReport;
+  read_removal: { number: number; text: string };
+  restore_autosaves: RemovalReport;
+  discard_removal: RemovalReport;
   report_state: KernelReport;
   update_lesson: LessonUpdate;
   report_history: { has_own_code: boolean };
@@ -44,6 +51,7 @@ interface Replies {
 const REPLY_TARGET = "hasim.reply";
 const PROBE_INTERVAL_MS = 2000;
 const KERNEL_POLL_MS = 100;
+const PART_CHARACTERS = 1_000_000; // a server closes the connection after a message of 10 MiB
 const ENDED_STATUSES = new Set(["restarting", "autorestarting", "terminating", "dead"]);
 
 /** Return the code that calls a function of `hasim.lab.page` without importing anything from the notebook's folder. */
@@ -157,6 +165,15 @@ export class Connection {
     };
     await future.done.catch(() => {});
     return reply;
+  }
+
+  /** Send a notebook, for the function that is called next. */
+  sendNotebook(notebook: INotebookContent): void {
+    // The text is ASCII, so that no part ends inside a character.
+    const escapeUnit = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+    const text = JSON.stringify(notebook).replace(/[\u0080-\uffff]/g, escapeUnit);
+    for (let offset = 0; offset < text.length; offset += PART_CHARACTERS)
+      this.call("receive_notebook_part", offset, text.slice(offset, offset + PART_CHARACTERS));
   }
 
   private send(name: string, args: unknown[]) {

@@ -91,7 +91,7 @@ async function attachNotebook(app: JupyterFrontEnd, panel: NotebookPanel): Promi
   attachLessonKeys(app, panel, flow);
   attachInlineCode(panel);
   attachClosing(app, panel, connection);
-  attachWorkRemoval(app, panel, connection);
+  attachWorkRemoval(app, panel, connection, () => resumer.restore());
   const updater = new LessonUpdater(panel, connection, flow);
   const ready = attachBackup(app, panel, connection, updater, () => resumer.restore());
   connection.open();

@@ -376,6 +376,7 @@ export interface RecordData {
   changed_at?: number;
   screen?: Screen;
   ids?: Record<string, string>;
+  starts?: Record<string, Record<string, number>>;
 }
 
 export interface RecordMessage {
@@ -383,6 +384,11 @@ export interface RecordMessage {
   record: RecordData | null;
   is_replaced: boolean;
   backup: BackupNotice | null;
+}
+
+export interface RemovalReport {
+  can_restore: boolean;
+  is_unread: boolean;
 }
 
 export interface RestrictionData {

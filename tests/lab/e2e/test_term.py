@@ -171,3 +171,9 @@ def test_newer_archive_replaces_older_work(lab_page: LabPage, tmp_path: Path, is
         home.save_screenshot("download-newer")
         replace(home, path=lesson).save()
         assert read_record(lesson)["answers"] == state[2]
+
+        # The backup opens as the guide says, with its finished cards.
+        lesson.with_name(backup.stem).write_bytes(backup.read_bytes())
+        page.evaluate(OPEN, f"en/{backup.stem}")
+        page.wait_for_selector(".jp-NotebookPanel:not(.lm-mod-hidden) [data-hasim-card=done]", state="attached")
+        home.wait_for_resource("httpd", "node1")
