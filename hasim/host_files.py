@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import IO
 
 from hasim.core.cib.compression import DecompressionLimitError, compress, decompress, detect_compression
-from hasim.util.decoding import UnknownEncodingError, decode_bytes
+from hasim.util.decoding import DecodedText, UnknownEncodingError, decode_bytes, decode_saved
 
 MAX_BYTES = 64 * 1024 * 1024
 """The size limit of an input, both before and after decompression."""
@@ -30,17 +30,19 @@ _SYSTEM_FOLDERS = {"/etc/corosync/": "COROSYNC_MAIN_CONFIG_FILE", "/var/lib/pace
 """The default output directories of the tools, each with the environment variable that overrides it."""
 
 
-def read_text(path: str, *, cut: bool = False, regular_only: bool = False) -> str:
-    """Read a file with `read_bytes`, decode it with `decode_bytes` and normalize its line endings.
+def read_text(path: str) -> str:
+    """Read a person's file with `read_bytes` and `decode_bytes`, and normalize its line endings. Raises OSError."""
+    return _decode_text(read_bytes(path), path)
 
-    With `cut`, drop an incomplete final character. Raise OSError on a read or decoding error.
-    """
-    return _decode_text(read_bytes(path, regular_only=regular_only), path, cut)
+
+def read_saved(path: str, *, regular_only: bool = False) -> str:
+    """Read a file of hasim's own, such as a session, as `read_text` does but with `decode_saved`."""
+    return _decode_text(read_bytes(path, regular_only=regular_only), path, is_saved=True)
 
 
 def read_stream(stream: IO[bytes], name: str) -> str:
     """Read an open binary stream, such as standard input, in the same way as `read_text`."""
-    return _decode_text(_read_limited(stream, name), name, cut=False)
+    return _decode_text(_read_limited(stream, name), name)
 
 
 def read_bytes(path: str, *, regular_only: bool = False) -> bytes:
@@ -104,9 +106,9 @@ def _read_limited(stream: IO[bytes], name: str) -> bytes:
         raise OSError(errno.EILSEQ, f"cannot decompress the file: {error}", name) from None
 
 
-def _decode_text(data: bytes, name: str, cut: bool) -> str:
+def _decode_text(data: bytes, name: str, *, is_saved: bool = False) -> str:
     try:
-        decoded = decode_bytes(data, cut=cut)
+        decoded = DecodedText(decode_saved(data)) if is_saved else decode_bytes(data)
     except UnknownEncodingError as error:
         raise OSError(errno.EILSEQ, str(error), name) from None
     decoded.warn_about_encoding(name)
@@ -262,7 +264,7 @@ class HostStorage:
     def read(self, path: str) -> str:
         """Read a file, dropping an incomplete final character because the writer may have been killed."""
         refuse_links(path)
-        return read_text(path, cut=True, regular_only=True)
+        return read_saved(path, regular_only=True)
 
     def write(self, path: str, text: str) -> None:
         """Write a file with :func:`write_text`."""

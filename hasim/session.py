@@ -32,7 +32,7 @@ from hasim.core.settings import (
     list_resource_settings,
 )
 from hasim.explain.runtime_facts import collect_runtime_facts
-from hasim.host_files import read_allowed_mode, read_text, write_text
+from hasim.host_files import read_allowed_mode, read_saved, write_text
 from hasim.i18n import LANGUAGES, translate
 from hasim.replay import serialization
 from hasim.replay.accessor import ReplayAccessor
@@ -2138,7 +2138,7 @@ class Session(Replay):
         """
         from hasim.views.progress import show_replay_progress
 
-        text = read_text(str(path), cut=True)
+        text = read_saved(str(path))
         complete = drop_partial_line(text)
         with show_replay_progress("en") as progress:
             session = cls.loads(complete or text, progress)

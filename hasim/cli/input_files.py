@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from hasim.cli.arguments import CommandParser
 from hasim.cli.console import escape_control_characters, print_error, report_read_errors, show_progress
-from hasim.host_files import read_text
+from hasim.host_files import read_saved, read_text
 from hasim.replay.files.autosave_journal import drop_partial_line
 from hasim.replay.files.share_link import decode_link, is_link
 from hasim.session import Session, SessionError
@@ -48,7 +48,7 @@ def read_session_text(source: str) -> str:
     """Return the text of a session file or share link, without the partial last line of an interrupted autosave."""
     if is_link(source):
         return decode_link(source)
-    text = read_text(source, cut=True)
+    text = read_saved(source)
     complete = drop_partial_line(text)
     if complete != text:
         print_error(f"{source}: the last line is truncated and was skipped")

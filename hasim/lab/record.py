@@ -37,7 +37,7 @@ from hasim.course.learner.record import (
     compute_digest,
 )
 from hasim.course.learner.screen import Screen, has_choices
-from hasim.host_files import HIDDEN_FOLDER, read_text
+from hasim.host_files import HIDDEN_FOLDER, read_saved
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder
 from hasim.lab.notebook import display_output, send_to_page
 from hasim.lab.record_folder import RecordFolder, create_id, load_json
@@ -400,7 +400,7 @@ def read_done_keys(folder: Path, browser_records: Sequence[object] = ()) -> list
         found.append((record.changed_at, list(record.select(DONE_PREFIX).answers)))
     for path in folder.glob(f"*{RECORD_SUFFIX}"):
         with suppress(OSError, ValueError):
-            record = NotebookRecord.from_json(load_json(read_text(str(path), regular_only=True)))
+            record = NotebookRecord.from_json(load_json(read_saved(str(path), regular_only=True)))
             found.append((path.stat().st_mtime, list(record.select(DONE_PREFIX).answers)))
     return [key for _, keys in sorted(found) for key in keys]
 

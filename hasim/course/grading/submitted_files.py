@@ -24,7 +24,7 @@ from hasim.course.learner.spaced_repetition import LOG_FILE
 from hasim.course.lessons import checkpoints
 from hasim.host_files import HIDDEN_FOLDER, read_bytes
 from hasim.i18n import translate
-from hasim.util.decoding import UnknownEncodingError, decode_bytes
+from hasim.util.decoding import UnknownEncodingError, decode_bytes, decode_saved
 
 ARCHIVE_SUFFIX = ".zip"
 SIZE_LIMITS_MB = {SESSION_SUFFIX: 8, RECORD_SUFFIX: 8, NOTEBOOK_SUFFIX: 16, ARCHIVE_SUFFIX: 64}
@@ -310,7 +310,7 @@ class SubmissionReader:
             self._notebooks.append(path)
         try:
             if kind != ARCHIVE_SUFFIX:
-                work, record_data = _extract_work(shorten(name), kind, data)
+                work, record_data = _extract_work(kind, data)
                 self._files.append(SubmittedFile(path, kind, modified, work, parse_copy(record_data)))
             elif depth >= MAX_ARCHIVE_DEPTH:
                 self.report(name, "grade.bomb")
@@ -378,11 +378,9 @@ def _clean_text(value: object) -> str:
     return shorten(value, MAX_ANSWER_CHARACTERS) if isinstance(value, str) else ""
 
 
-def _extract_work(name: str, kind: str, data: bytes) -> tuple[NotebookRecord, object]:
+def _extract_work(kind: str, data: bytes) -> tuple[NotebookRecord, object]:
     """Return the work in a session file, journal or notebook, and the JSON data of its record if it has one."""
-    decoded = decode_bytes(data, cut=True)
-    decoded.warn_about_encoding(name)
-    text = decoded.text
+    text = decode_saved(data)
     if kind == SESSION_SUFFIX:
         return NotebookRecord({"": text.replace("\r\n", "\n").replace("\r", "\n")}), None
     content = json.loads(text)

@@ -13,7 +13,7 @@ from hasim.course.exercise import ExerciseSetup
 from hasim.course.lessons.checkpoints import SUFFIX as CHECKPOINTS_SUFFIX
 from hasim.course.lessons.checkpoints import get_builtin_path
 from hasim.course.variants import Text
-from hasim.host_files import check_in_folder, read_text
+from hasim.host_files import check_in_folder, read_saved
 from hasim.session import Session
 from hasim.simulator.tools.equivalents.verbs import CRM
 
@@ -147,7 +147,7 @@ class Lesson:
         path = self.get_checkpoints_path(tools or self.tools[0])
         if self.folder:
             check_in_folder(path, self.folder)
-        return read_text(str(path))
+        return read_saved(str(path))
 
     def format_setup_cell(self, edition: Edition, functions: Iterable[str]) -> str:
         """Return the cell that imports `functions` and starts the lesson."""
@@ -167,7 +167,7 @@ class Lesson:
 def read_compiled(path: Path) -> dict[str, Any]:
     """Return the content of a compiled file. Raise OSError, or ExerciseError if it is not such a file."""
     with suppress(ValueError, RecursionError):
-        compiled = json.loads(read_text(str(path)))
+        compiled = json.loads(read_saved(str(path)))
         match compiled:
             case {"format": version, "lesson": dict(), "activities": dict(), "demos": dict()}:
                 if version == COMPILED_FORMAT:

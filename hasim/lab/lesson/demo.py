@@ -15,7 +15,7 @@ from hasim.course.lessons.demos import build_demo, estimate_minutes
 from hasim.course.lessons.navigation import format_title
 from hasim.course.lessons.notebooks import detect_command_language, language
 from hasim.course.variants import select_variant
-from hasim.host_files import read_text
+from hasim.host_files import read_saved
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.board import Board
@@ -185,7 +185,7 @@ def _load_demo(
         name = os.fspath(source)
         start, script = build_demo(_find_lesson(name, lang).demos[name], lang, detect_command_language())
     else:
-        header, rows = parse_session_file(read_text(os.fspath(source)))
+        header, rows = parse_session_file(read_saved(os.fspath(source)))
         # A session file with only its header gives the initial cluster.
         start = Session.loads(json.dumps({**header, "lang": lang}) + "\n")
         script = [row for _, row in rows]

@@ -26,7 +26,7 @@ from hasim.course.lessons.checkpoints import (
 from hasim.course.lessons.compiled import CELL_FUNCTIONS, Lesson, list_own_lessons
 from hasim.course.lessons.continuation import ClusterProgress, Credit, Entry, Keep, Reset
 from hasim.course.lessons.notebooks import detect_command_language
-from hasim.host_files import read_text
+from hasim.host_files import read_saved
 from hasim.i18n import translate
 from hasim.lab import kernel
 from hasim.lab.autosave_folder import get_notebook_folder
@@ -601,7 +601,7 @@ def _index_builtin_cells(tools: str) -> dict[tuple[str, str], dict[str, Recorded
     """Map the id and source of each cell to the set-up cells of the lessons that contain it, by lesson name."""
     index: dict[tuple[str, str], dict[str, RecordedCell]] = {}
     for path in FOLDER.glob(f"*.{tools}{SUFFIX}"):
-        setup, *cells = parse_cells(read_text(str(path)))
+        setup, *cells = parse_cells(read_saved(str(path)))
         lesson_name, _, _ = path.name.partition(".")
         for cell in cells:
             setup_cells = index.setdefault((cell.id, cell.source.strip()), {})

@@ -12,7 +12,7 @@ from IPython.core.error import UsageError
 from hasim.core.cib import CibError
 from hasim.course.lessons.notebooks import language
 from hasim.explain.advice.propose_safeguards import QUORUM_DEVICE
-from hasim.host_files import read_allowed_mode, read_text
+from hasim.host_files import read_allowed_mode, read_saved
 from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.dock import DOCK
@@ -292,7 +292,7 @@ def _open_shared(source: str, lang: str) -> Playground:
             playground.board.controller.open(session, note="\n".join(notes))
 
     try:
-        text = decode_link(source) if is_link(source) else read_text(source, cut=True)
+        text = decode_link(source) if is_link(source) else read_saved(source)
         opener = SessionOpener(text, lang, show_rest)
         opener.replay()
     except (OSError, ValueError, CibError) as error:

@@ -11,7 +11,7 @@ from hasim.course.lessons.project import PROJECT, build_sample_project, export_o
 from hasim.course.lessons.saved_lessons import list_renamed, read_saved_lessons
 from hasim.export.markdown import render_markdown
 from hasim.export.script import FILE_NAME, export_script
-from hasim.host_files import read_text
+from hasim.host_files import read_saved
 from hasim.i18n import translate
 from hasim.lab.autosave_folder import get_notebook_folder
 from hasim.lab.notebook import display_output
@@ -67,5 +67,5 @@ def _read_record() -> NotebookRecord | None:
     paths = [saved.path for saved in copies if saved.name == PROJECT.name and saved.has_work]
     with suppress(OSError, ValueError, RecursionError):
         path = paths[-1] if paths else folder / PROJECT_FILE
-        return NotebookRecord.from_notebook(json.loads(read_text(str(path))))
+        return NotebookRecord.from_notebook(json.loads(read_saved(str(path))))
     return None

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from hasim.core.errors import SessionError
-from hasim.host_files import read_text
+from hasim.host_files import read_saved
 from hasim.i18n import LANGUAGES, translate
 from hasim.i18n.notices import translate_notices
 from hasim.lab.model.history import describe_input
@@ -123,7 +123,7 @@ class Lecture:
     def load(self, script: ScriptRows | str | Path) -> None:
         """Load a script from rows or from the path of a session file. Raises OSError or SessionError."""
         if isinstance(script, str | Path):
-            self.loads(read_text(str(script)))
+            self.loads(read_saved(str(script)))
         else:
             session = self._state.session
             self.scenes = parse_scenes(script, session.nodes)

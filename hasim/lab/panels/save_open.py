@@ -21,7 +21,7 @@ from hasim.lab.widgets.equivalent_commands import CommandList
 from hasim.lab.widgets.html_fragments import render_download_link
 from hasim.replay.files.share_link import LinkError
 from hasim.session import Session, SessionError
-from hasim.util.decoding import UnknownEncodingError, decode_bytes
+from hasim.util.decoding import UnknownEncodingError, decode_saved
 
 LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
 
@@ -134,18 +134,16 @@ class SaveOpenPanel:
 
     def _on_upload(self, content: bytes) -> None:
         try:
-            text, encoding = decode_bytes(content)
+            text = decode_saved(content)
         except UnknownEncodingError:
             self._show_error(translate("save.not_text", self._lang))
         else:
-            self._open(text, encoding)
+            self._open(text)
 
-    def _open(self, text: str, legacy_encoding: str = "") -> None:
+    def _open(self, text: str) -> None:
         """Replay as much of a session as possible and show it. If the replay fails entirely, nothing changes."""
 
         def show_session(session: Session, notes: list[str]) -> None:
-            if legacy_encoding:
-                notes = [translate("save.encoding", self._lang, encoding=legacy_encoding), *notes]
             self._opening.children = ()
             self._controller.open(session, note="\n".join(notes))
 

@@ -78,7 +78,7 @@ def test_unusable_files_are_reported_per_learner(
         "binary": "cannot be read",
         "deep": "too deeply nested folders",
     }
-    files = {name: tmp_path / name / "a.jsonl" for name in (*reasons, "cp932")}
+    files = {name: tmp_path / name / "a.jsonl" for name in (*reasons, "notepad")}
     for path in files.values():
         path.parent.mkdir()
     os.mkfifo(files["fifo"])
@@ -89,13 +89,13 @@ def test_unusable_files_are_reported_per_learner(
     files["binary"].write_bytes(b"\x81 \xff\xfd" * 9)
     files["deep"].parent.joinpath(*"d" * 30).mkdir(parents=True)
     header = get_exercise("failover/bring-back").setup.create_session("en", "failover/bring-back").dumps()
-    files["cp932"].write_bytes(
-        (header + '{"at": "node1", "run": "crm resource move web node1 # 世界"}\n').encode("cp932")
+    files["notepad"].write_bytes(
+        (header + '{"at": "node1", "run": "crm resource move web node1 # 世界"}\n').encode("utf-8-sig")
     )
-    (tmp_path / "cp932" / "practice.jsonl").write_text("{}")
+    (tmp_path / "notepad" / "practice.jsonl").write_text("{}")
     assert main([command, str(tmp_path)]) == (2 if command == "grade" else 0)
     lines = capsys.readouterr().out.splitlines()[1:]
     rows = {line.split(",")[0] if command == "grade" else line.split()[1]: line for line in lines}
     assert [] == [rows[name] for name, reason in reasons.items() if reason not in rows[name]]
-    assert "move-before-cleanup" in rows["cp932"]
-    assert "jsonl" not in rows["cp932"]
+    assert "move-before-cleanup" in rows["notepad"]
+    assert "jsonl" not in rows["notepad"]
