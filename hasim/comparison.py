@@ -42,9 +42,9 @@ class Comparison[ReplayT: Replay]:
         Independent sessions, which you can inspect, continue, save, or show on a Board. Both end equally long after
         the last action, so `original` can end later than the session that it repeats.
     resource : str
-        The service that differs most, which the outcomes, the explanation, and the summary describe as a whole. A
-        service is a group, a clone, or a primitive outside of both. How it ends counts most, then its time on too many
-        nodes, then whether you acted on it, and then its downtime or its final node.
+        The service that the outcomes, the explanation, and the summary describe as a whole. A service is a group, a
+        clone, or a primitive outside of both. A different ending counts most, then time on too many nodes, then whether
+        you acted on it, and then its downtime or final node. A promotable clone precedes an address.
     primitive : str
         The member of `resource` whose placement the plot shows.
     commands : tuple of str
@@ -168,7 +168,7 @@ class Comparison[ReplayT: Replay]:
         return plot_comparison(self, figsize)
 
     def summary(self) -> pd.DataFrame:
-        """Return what became of `resource`, the service that differs most, in each session.
+        """Return what became of `resource` in each session.
 
         Returns
         -------

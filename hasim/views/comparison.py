@@ -16,7 +16,7 @@ from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.setting_changes import COMMAND, SettingChange, get_alternative_settings
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.timeline import Timeline, sum_periods
+from hasim.replay.history.timeline import sum_periods
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.views import difference_reasons as reasons
@@ -28,7 +28,9 @@ from hasim.views.differences import (
     choose_service,
     compare_fail_counts,
     compare_phases,
+    find_lead,
     find_longest_interval,
+    list_blocked_nodes,
     list_differences,
     summarize_services,
 )
@@ -141,7 +143,7 @@ class ComparisonWriter:
     Attributes
     ----------
     resource : str
-        The service that differs most.
+        The service to lead with.
     primitive : str
         The member whose placement is explained and plotted.
     before, after : ServiceOutcome
@@ -161,11 +163,14 @@ class ComparisonWriter:
         self._original_timeline, self._alternative_timeline = self._timelines
         self._outcomes = summarize_services(*runs)
         preferred = self._choose_preferred()
-        self.resource = choose_service(self._outcomes, self._original_timeline, preferred)
+        most_different = choose_service(self._outcomes, self._original_timeline, preferred)
+        self.resource = find_lead(self._outcomes, self._timelines, most_different)
         self._members = self._original_timeline.list_members(self.resource)
         self.primitive = self._choose_primitive(preferred)
         self.before, self.after = self._outcomes[self.resource]
-        self._facts = list_differences(self.before, self.after)
+        self._contrasted = self.resource if list_differences(self.before, self.after) else most_different
+        """The service whose facts are told. It is another one only if `resource` has none that differ."""
+        self._facts = list_differences(*self._outcomes[self._contrasted])
         count = compare_fail_counts(self._original_timeline, self._alternative_timeline, self._members)
         self._count = None if self._facts else count
         self._misses = describe_misses(
@@ -226,16 +231,16 @@ class ComparisonWriter:
 
     def describe_outcomes(self) -> tuple[str, str]:
         """Return a line for each session, such as "web runs on node2, down for 19.1 s (3 outages)"."""
-        original = self._describe_outcome(self.before, self.after, self._original_timeline)
-        alternative = self._describe_outcome(self.after, self.before, self._alternative_timeline)
+        original = self._describe_outcome(self.before, self.after, self._runs[0])
+        alternative = self._describe_outcome(self.after, self.before, self._runs[1])
         return original, alternative
 
-    def _describe_outcome(self, outcome: ServiceOutcome, other: ServiceOutcome, timeline: Timeline) -> str:
+    def _describe_outcome(self, outcome: ServiceOutcome, other: ServiceOutcome, run: Replay) -> str:
         """Return the final state, the downtime and the fencings. A field is left out only if `other` lacks it too."""
         if not outcome.resource:
             return self._translate("outcome.empty")
         lang = self._lang
-        parts = [self._describe_state(outcome, timeline)]
+        parts = [self._describe_state(outcome, run)]
         total = format_duration(outcome.downtime, lang)
         suffix = ".so_far" if outcome.has_open_outage else ""
         if outcome.duplicated or other.duplicated:
@@ -249,13 +254,16 @@ class ComparisonWriter:
             parts.append(self._translate("outcome.fencings", count=outcome.fencings))
         return join_with_commas(parts, lang)
 
-    def _describe_state(self, outcome: ServiceOutcome, timeline: Timeline) -> str:
+    def _describe_state(self, outcome: ServiceOutcome, run: Replay) -> str:
         """Return where and how a service ends up running."""
+        timeline = run.replay.timeline()
         state = outcome.state
         is_partitioned = any(row.state in ("split", "inquorate") and row.end is None for row in timeline.node_states)
         if state == "duplicated" and is_partitioned:
             state = "split.promoted" if len(outcome.promoted) > 1 else "split"
         nodes = format_list(outcome.promoted or outcome.nodes, self._lang)
+        if state == "blocked":  # The other instances of a clone are not.
+            nodes = format_list(list_blocked_nodes(run, timeline.list_members(outcome.resource)), self._lang)
         unpromoted = format_list([node for node in outcome.nodes if node not in outcome.promoted], self._lang)
         if state == "promoted" and unpromoted:
             state = "promoted.partly"
@@ -315,6 +323,8 @@ class ComparisonWriter:
         opening, alike, closing = self._describe_endings()
         if not self._facts:
             return [self._join([*opening, self._describe_sameness(), *self._contrast_counts(), *closing])]
+        if self._contrasted != self.resource:
+            opening.append(self._translate("same.subject", resource=self._name_service(self.resource)))
         clauses = self._contrast_facts(alike)
         texts = []
         # A recovery that is faster without fencing must not be told without its risk.
@@ -354,18 +364,19 @@ class ComparisonWriter:
         `alike` names all services that have the same two endings.
         """
         is_promotable = self.primitive in self._original_timeline.configuration.promotable
+        old, new = self._outcomes[self._contrasted]
         clauses = []
         subject_key = "fact.subject"
         for fact in self._facts[:_MAX_FACTS]:
             key = "duplicated.promoted" if fact == "duplicated" and is_promotable else fact
-            before = self._format_fact(fact, self.before, self.after)
-            after = self._format_fact(fact, self.after, self.before)
-            names = alike if fact == "ending" and alike else [self._name_service(self.resource)]
+            before = self._format_fact(fact, old, new)
+            after = self._format_fact(fact, new, old)
+            names = alike if fact == "ending" and alike else [self._name_service(self._contrasted)]
             subject = self._translate(subject_key, resource=format_list(names, self._lang))
             count = after if fact in _COUNTED_FACTS else len(names)
             fields = {"subject": subject, "before": before, "after": after, "count": count}
             # If the change brings the value to 0, only the original has the risk.
-            risk = self._risk if getattr(self.after, fact) else ""
+            risk = self._risk if getattr(new, fact) else ""
             clauses.append(self._translate(f"fact.{key}", risk=risk, old_risk=self._risk, **fields))
             # A pronoun is clear only after a clause about this service alone.
             subject_key = "fact.subject" if fact in _COUNTED_FACTS or len(names) > 1 else "fact.subject.again"
@@ -401,7 +412,8 @@ class ComparisonWriter:
         """Return the names of the services that do not end up running in both runs, by their two endings."""
         names_by_endings = defaultdict(list)
         enabled = {name for timeline in self._timelines for name in timeline.services}
-        for name, (before, after) in self._outcomes.items():
+        for name in sorted(self._outcomes, key=lambda name: name != self.resource):
+            before, after = self._outcomes[name]
             if name in enabled and not (before.is_healthy and after.is_healthy):
                 names_by_endings[before.ending, after.ending].append(self._name_service(name))
         return names_by_endings
@@ -568,7 +580,7 @@ class ComparisonWriter:
             return []
         added_count = len(self._builder.added_nodes)
         inquorate = format_list(reasons.list_inquorate(self._alternative_timeline), lang)
-        outcome = self._describe_outcome(enforced, enforced, runs[1].replay.timeline())
+        outcome = self._describe_outcome(enforced, enforced, runs[1])
         return [
             self._translate("why.quorum.defeats", count=added_count, nodes=inquorate),
             self._translate("why.quorum.enforced", outcome=outcome),

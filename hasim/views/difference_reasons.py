@@ -199,8 +199,11 @@ def _explain_omission(
 
     # In any other case, say where the resource is.
     nodes = past.running().get(resource, [])
+    roles = {row.role for row in timeline.placement if row.resource == resource and row.end is None}
     if not nodes:
         key = "down"
+    elif resource in timeline.configuration.promotable and "Promoted" not in roles:
+        key = "no_primary"
     elif omitted:
         key = "stays"
     else:

@@ -15,6 +15,7 @@ from hasim.replay.replay import Replay
 from hasim.simulator.engine import EventRecord
 from hasim.simulator.stack.status.cluster_status import unpack_cached
 from hasim.simulator.stack.status.records import MonitorFailureRecord
+from hasim.simulator.stack.status.service_availability import ServicePartKind
 from hasim.simulator.stack.status.viewpoint import is_outside_partition
 from hasim.views.timeline_series import PlacementSegment, StepSeries, build_placement_series, find_service
 
@@ -88,7 +89,7 @@ def _summarize(session: Replay, name: str, placement: Mapping[str, StepSeries[Pl
     # The last member of a group runs only where all others do, but any of them can be the one that runs twice.
     final = max(segments, key=lambda segment: len(segment.nodes)) if is_duplicated else segments[-1]
     if not final.nodes:  # A resource that has failed to stop stays on its node, with or without its processes.
-        nodes = session.running().get(members[-1]) or _list_blocked_nodes(session, members)
+        nodes = session.running().get(members[-1]) or list_blocked_nodes(session, members)
         final = final._replace(nodes=tuple(nodes))
     # Later rows overwrite earlier ones, which leaves the final count of each member on each node.
     counts = {(row.resource, row.node): row.fail_count for row in timeline.fail_counts if row.resource in members}
@@ -117,7 +118,7 @@ def _classify_end(session: Replay, name: str, final: PlacementSegment) -> str:
         return "absent"
     if not final.nodes:
         return "stopped"
-    if _list_blocked_nodes(session, members):
+    if list_blocked_nodes(session, members):
         return "blocked"
     if members[-1] in timeline.configuration.promotable and not final.promoted:
         return "unpromoted"
@@ -126,7 +127,7 @@ def _classify_end(session: Replay, name: str, final: PlacementSegment) -> str:
     return "promoted" if final.promoted else "running"
 
 
-def _list_blocked_nodes(session: Replay, members: Collection[str]) -> list[str]:
+def list_blocked_nodes(session: Replay, members: Collection[str]) -> list[str]:
     """Return the nodes on which a member of a service has failed and the cluster cannot recover it."""
     cib = session.cib()
     if not cib:
@@ -186,29 +187,74 @@ def list_differences(before: ServiceOutcome, after: ServiceOutcome) -> list[Fact
 
 def choose_service(outcomes: Mapping[str, OutcomePair], timeline: Timeline, preferred: str) -> str:
     """Return the service that differs most. A tie, or no difference at all, favors the one that has `preferred`."""
-    targets = {name for action in timeline.actions for name in action.targets if name not in timeline.cloned}
-    acted_on = {find_service(timeline, name) for name in targets}
+    acted_on = list_acted_on(timeline)
     preferred_service = find_service(timeline, preferred)
+    facts_by_service = {name: list_own_differences(*pair) for name, pair in outcomes.items()}
+    promotable = {name for name, pair in outcomes.items() if any(outcome.promoted for outcome in pair)}
+    does_primary_differ = any(facts_by_service[name] for name in promotable)
 
     def rank(name: str) -> tuple[tuple[float, ...], bool]:
         before, after = outcomes[name]
-        facts = set(list_differences(before, after)).difference(_CLUSTER_FACTS)
+        facts = facts_by_service[name]
         if not facts:
             return (), name == preferred_service
-        is_elsewhere = not facts.isdisjoint(["promoted", "nodes"])
+        is_elsewhere = "promoted" in facts or "nodes" in facts
         criteria = (
             "ending" in facts,
             "duplicated" in facts,
             # The length of an outage that continues depends on when the runs happen to end.
             before.is_healthy and after.is_healthy,
             name in acted_on,
+            not (does_primary_differ and _is_address(timeline, name)),
             round(max(abs(after.downtime - before.downtime), _MOVE_SECONDS * is_elsewhere)),
-            bool(before.promoted or after.promoted),
+            name in promotable,
             name not in timeline.cloned,
         )
         return criteria, name == preferred_service
 
     return max(outcomes, key=rank)
+
+
+def list_own_differences(before: ServiceOutcome, after: ServiceOutcome) -> list[Fact]:
+    """Return the facts of `list_differences` that are not about the whole cluster."""
+    return [fact for fact in list_differences(before, after) if fact not in _CLUSTER_FACTS]
+
+
+def list_acted_on(timeline: Timeline) -> list[str]:
+    """Return the services that the user's actions named, the latest first.
+
+    A clone counts only if it is promotable. Otherwise, its remaining instances go on serving.
+    """
+    replicated = set(timeline.cloned).difference(timeline.configuration.promotable)
+    targets = (name for action in reversed(timeline.actions) for name in action.targets if name not in replicated)
+    return list(dict.fromkeys(find_service(timeline, name) for name in targets))
+
+
+def _is_address(timeline: Timeline, service: str) -> bool:
+    resource = timeline.configuration.resources.get(service)
+    return resource is not None and all(part.kind is ServicePartKind.ADDRESS for part in resource.parts)
+
+
+def find_lead(outcomes: Mapping[str, OutcomePair], timelines: Sequence[Timeline], chosen: str) -> str:
+    """Return the service to lead with: `chosen`, or one that the user acted on and that ends alike by another route.
+
+    `chosen` stays if it differs in more than its downtime or its nodes.
+    """
+    acted_on = [name for name in list_acted_on(timelines[0]) if name in outcomes]
+    facts = list_own_differences(*outcomes[chosen])
+    if chosen in acted_on or not {"down", "nodes", "promoted"}.issuperset(facts):
+        return chosen
+    for name in acted_on:
+        first, second = (_list_route(timeline, name) for timeline in timelines)
+        if first != second and all(outcome.is_healthy for outcome in outcomes[name]):
+            return name
+    return chosen
+
+
+def _list_route(timeline: Timeline, service: str) -> list[tuple[str, str, str]]:
+    """Return each stay of the members of a service on a node."""
+    members = timeline.list_members(service)
+    return sorted((row.resource, row.node, row.role) for row in timeline.placement if row.resource in members)
 
 
 class CountDifference(NamedTuple):

@@ -22,20 +22,29 @@ class CaptionContext:
     """The configuration details that captions need.
 
     `kinds` and `groups` map primitives to their `ResourceView.kind` and their enclosing element. `attributes` are the
-    node attributes that rules refer to.
+    node attributes that rules refer to. A count of resources still names the one that is among the `subjects`.
     """
 
     kinds: Mapping[str, str] = field(default_factory=dict)
     groups: Mapping[str, str] = field(default_factory=dict)
     attributes: frozenset[str] = frozenset()
     max_names: int = MAX_NAMES
+    subjects: frozenset[str] = frozenset()
+
+    def list_members(self, resource: str) -> tuple[str, ...]:
+        """Return the primitives in a group or clone, or else the resource itself."""
+        return tuple(name for name, group in self.groups.items() if group == resource) or (resource,)
 
     def is_background(self, resource: str) -> bool:
         """Return whether a resource is a clone or a fence device, which captions mostly omit."""
         return self.kinds.get(resource) in (FENCE, CLONE)
 
     def format_resources(self, resources: Iterable[str], lang: str) -> str:
-        """Format resources, as in "vip and httpd" or "12 resources"."""
+        """Format resources, as in "vip and httpd", "httpd and 11 others", or "12 resources"."""
+        resources = list(dict.fromkeys(resources))
+        named = [name for name in resources if name in self.subjects]
+        if len(resources) > self.max_names and len(named) == 1:
+            return translate("caption.names.others", lang, name=abbreviate(named[0]), count=len(resources) - 1)
         return _format_names(resources, "resources", lang, self.max_names)
 
 

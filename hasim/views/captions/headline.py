@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
+from math import ceil
 from typing import Final, NamedTuple, cast
 
 from hasim.i18n import has_message, join_sentences, translate
@@ -32,6 +33,7 @@ from hasim.views.captions.results import (
     unify_moves,
 )
 from hasim.views.captions.sentences import MAX_WIDTH, format_sentence, select_fitting
+from hasim.views.captions.subjects import find_subject_result, find_subjects, order_results, rank_result
 from hasim.views.cluster_builder import build_cluster_view
 
 MAX_CLAUSES, MAX_CLAUSES_PER_SENTENCE = 4, 3
@@ -69,13 +71,17 @@ class _Layout(NamedTuple):
 
 _LAYOUTS: Final = (_Layout(False, MAX_NAMES), _Layout(True, MAX_NAMES), _Layout(True, 2), _Layout(True, 1))
 """The layouts to try, from the most detailed to the most compact."""
+_SUBJECT_LAYOUTS: Final = (_Layout(False, 2), _Layout(False, 1))
+"""The further layouts to try with a subject, which keep its node."""
 
 
 class _Flaws(NamedTuple):
     """What is wrong with a candidate for the headline, starting with the worst. The smallest value wins."""
 
-    is_too_long: bool
+    omits_subject_node: bool
+    extra_lines: int
     omits_obstacle: bool
+    counts_subject: bool
     counts_all_names: bool
     omitted_resources: int
     omitted_causes: int
@@ -87,7 +93,8 @@ class Headline:
     """The text of a headline, and the claims in its first two sentences.
 
     `impact` is the closing remark about the website. `is_abridged` is true if
-    the text leaves out earlier episodes. `reason` is the last sentence, if there is one.
+    the text leaves out earlier episodes. `reason` is the last sentence, if there is one. `subjects` are the
+    primitives that the user acted on.
     """
 
     text: str
@@ -96,6 +103,7 @@ class Headline:
     impact: Claim | None = None
     is_abridged: bool = False
     reason: str = ""
+    subjects: frozenset[str] = frozenset()
 
 
 def build_headline(before: World, steps: Sequence[Step], lang: str) -> str:
@@ -154,7 +162,8 @@ def compose_headline(narrative: Narrative, lang: str) -> Headline:
     was_served = old_client is not None and old_client.served
     if impact and impact.key == "impact.down" and not results and not was_served:
         impact = None  # Next to the causes alone, an older outage would read as their result.
-    full = Headline(text="", causes=causes, results=results, impact=impact, is_abridged=is_abridged)
+    subjects = find_subjects(causes, episode)
+    full = Headline(text="", causes=causes, results=results, impact=impact, is_abridged=is_abridged, subjects=subjects)
     claims = _rank_claims(full)
     obstacle = find_obstacle(episode, claims, lang)
     reason = obstacle or find_reason(episode, claims, lang)
@@ -171,13 +180,19 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str, *, has_obstacl
     candidates: dict[_Flaws, Headline] = {}
     wordings = (full.results, unify_moves(full.results))
     reasons = dict.fromkeys((full.reason, ""))  # With the reason, if there is one, and without it.
-    for results, layout, reason in product(wordings, _LAYOUTS, reasons):
-        merged = merge_results(results, across_nodes=layout.across_nodes)
-        context = replace(episode.context, max_names=layout.max_names)
+    contexts = [(layout, frozenset[str]()) for layout in _LAYOUTS]
+    if len(full.subjects) == 1:
+        contexts += [(layout, full.subjects) for layout in (*_SUBJECT_LAYOUTS, *_LAYOUTS)]
+    for results, (layout, subjects), reason in product(wordings, contexts, reasons):
+        merged = order_results(merge_results(results, across_nodes=layout.across_nodes), full.subjects)
+        context = replace(episode.context, max_names=layout.max_names, subjects=subjects)
         headline = _fit_headline(replace(full, results=merged, reason=reason), starts, context, lang)
+        lead = find_subject_result(headline.results, full.subjects)
         flaws = _Flaws(
-            is_too_long=measure_width(headline.text) > MAX_WIDTH,
+            omits_subject_node=lead is not None and lead.is_spread,
+            extra_lines=max(ceil(2 * measure_width(headline.text) / MAX_WIDTH) - 2, 0),
             omits_obstacle=has_obstacle and not reason,
+            counts_subject=lead is not None and len(lead.resources) > layout.max_names and not subjects,
             counts_all_names=layout.max_names == 1,
             omitted_resources=sum(len(result.resources) for result in merged if result not in headline.results),
             omitted_causes=len(_select_essential(full.causes)) - len(_select_essential(headline.causes)),
@@ -256,8 +271,13 @@ def _rank_claims(full: Headline) -> list[Claim]:
     """Return the causes and results, starting with the most important."""
     # Prefer the later of two equal causes, because it may have reverted the earlier one.
     claims = [*full.results, *reversed(full.causes)]
-    # A failover precedes the other results of its priority.
-    return sorted(claims, key=lambda claim: (-claim.priority, claim.key != "failed_over"))
+
+    def rank(claim: Claim) -> tuple[int, tuple[bool, bool], bool]:
+        # Among the results of one priority, the leading ones come first, and then a failover.
+        lead = rank_result(claim, full.subjects) if claim in full.results else (True, True)
+        return -claim.priority, lead, claim.key != "failed_over"
+
+    return sorted(claims, key=rank)
 
 
 def _restate_earlier_starts(results: list[Claim], causes: Sequence[Claim], starts: Sequence[Claim]) -> list[Claim]:
@@ -450,7 +470,7 @@ def _is_superseded(earlier: Claim, later: Claim) -> bool:
     if later.family == "split":
         return earlier.family == "split" or earlier.key.startswith("fault.cut")
     # A new move or ban replaces the removal of the previous one.
-    if earlier.key == "cleared" and later.key in ("move_requested", "ban"):
+    if earlier.key == "cleared" and later.key in ("move_requested", "move_requested.promoted", "ban"):
         return is_same_resource
     # Otherwise, only a repetition does, or a constraint that is created again.
     is_repeated = earlier.key == later.key or (earlier.key, later.key) == ("constraint.removed", "constraint.added")

@@ -9,7 +9,7 @@ type ClaimKey = EffectKind | Literal[
     "",  # A claim without text, which only marks a moment.
     # Several effects in one clause, and shorter wordings
     "fault.cut.links", "fault.heal.links", "fault.unplug.links", "fault.plug.links", "fault.unplug.brief",
-    "constraint.added.several", "constraint.removed.several",
+    "constraint.added.several", "constraint.removed.several", "move_requested.promoted",
     # Failures
     "detected", "detected.no_threshold", "detected.threshold", "undetected", "undetected.workers",
     "failure", "failure.no_count", "failure.threshold", "failure.restart",

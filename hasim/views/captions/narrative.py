@@ -5,12 +5,15 @@ from dataclasses import dataclass, replace
 from itertools import dropwhile
 from typing import Final
 
+from hasim.core.moves import PREFERENCE_PREFIX
+from hasim.core.roles import Role
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import LIFETIME_END, Episode, list_episodes
 from hasim.replay.history.kinds import EffectKind
 from hasim.replay.history.step_effects import list_effects
 from hasim.replay.log.steps import Step, replay_snapshots
 from hasim.simulator.stack import World
+from hasim.simulator.stack.status.cluster_status import get_current_cib
 from hasim.simulator.stack.status.records import AttributeRecord, FailCountRecord, TransitionEndRecord, TransitionRecord
 from hasim.views.captions.claims import CAUSE, SHUTDOWN_KEYS, STEP, Claim
 from hasim.views.captions.context import CaptionContext, build_caption_context
@@ -47,7 +50,7 @@ def build_narrative(before: World, steps: Sequence[Step]) -> Narrative:
     for number, (step, effects) in enumerate(zip(steps, list_effects(before, steps), strict=True)):
         # What the user did. The captioner needs to know this to word the events that follow.
         for cause in _caption_effects(effects, number, captioner.rebooting):
-            claims.append(cause)
+            claims.append(_name_promotion_request(cause, step.world, context))
             if cause.key in SHUTDOWN_KEYS:
                 captioner.leaving.update(cause.nodes)
 
@@ -77,6 +80,20 @@ def _caption_effects(effects: Iterable[Effect], step: int, rebooting: Collection
         if effect.is_transient and effect.kind not in ("move_requested", "restart_requested"):
             continue  # The same input undid this change. Only a requested move or restart is still reported.
         yield Claim.from_effect(effect, step)
+
+
+def _name_promotion_request(claim: Claim, world: World, context: CaptionContext) -> Claim:
+    """Restate the constraint with which a move has asked for another primary as that request."""
+    constraint_id = claim.values.get("id", "")
+    if claim.key != "constraint.added" or not constraint_id.startswith(PREFERENCE_PREFIX):
+        return claim
+    cib = get_current_cib(world)
+    constraint = cib.by_id(constraint_id) if cib else None
+    if constraint is None or Role.parse(constraint.get("role")) is not Role.PROMOTED or not constraint.get("node"):
+        return claim
+    resources = context.list_members(constraint.get("rsc") or "")
+    nodes = (constraint.get("node") or "",)
+    return replace(claim, key="move_requested.promoted", resources=resources, nodes=nodes, values={})
 
 
 def _caption_lifetime_ends(episodes: Iterable[Episode], step: Step, number: int) -> Iterator[Claim]:

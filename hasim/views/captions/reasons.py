@@ -23,6 +23,7 @@ from hasim.views.captions.sentences import MAX_WIDTH
 
 REASON_KEYS: Final[tuple[ClaimKey, ...]] = (
     "move_requested",
+    "move_requested.promoted",
     "ban",
     "constraint.added",
     "node.standby.on",

@@ -1,0 +1,33 @@
+"""Decide which results lead a headline: a new primary, and the resources that the user acted on."""
+
+from collections.abc import Collection, Sequence
+
+from hasim.views.captions.claims import CAUSE, RESULT, Claim
+from hasim.views.captions.narrative import Narrative
+
+
+def find_subjects(causes: Sequence[Claim], narrative: Narrative) -> frozenset[str]:
+    """Return the primitives that the last input or failure with a resource was about."""
+    named = [claim for claim in causes if claim.resources and claim.priority >= CAUSE]
+    if not named:
+        return frozenset()
+    return frozenset(member for name in named[-1].resources for member in narrative.context.list_members(name))
+
+
+def rank_result(result: Claim, subjects: Collection[str]) -> tuple[bool, bool]:
+    """Return a sort key that puts a promotion first, and then the results of the subjects."""
+    return result.key != "promoted", not any(name in subjects for name in result.resources)
+
+
+def order_results(results: Sequence[Claim], subjects: Collection[str]) -> list[Claim]:
+    """Reorder the ordinary results of resources by `rank_result`. The others keep their places."""
+    movable = [result for result in results if result.resources and result.priority == RESULT]
+    ordered = iter(sorted(movable, key=lambda result: rank_result(result, subjects)))
+    return [next(ordered) if result in movable else result for result in results]
+
+
+def find_subject_result(results: Sequence[Claim], subjects: Collection[str]) -> Claim | None:
+    """Return the first result about the subject, if there is only one subject."""
+    if len(subjects) != 1:
+        return None
+    return next((result for result in results if any(name in subjects for name in result.resources)), None)

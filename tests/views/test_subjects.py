@@ -1,0 +1,82 @@
+"""Captions and comparisons lead with what the user acted on, and with a primary before its address."""
+
+import pytest
+
+from hasim import Cluster
+from hasim.views.captions.headline import build_headline
+
+pytestmark = pytest.mark.slow
+
+DUMMY = "ocf:pacemaker:Dummy op monitor interval=10"
+NODES = ["osaka-prod-db-01", "osaka-prod-db-02", "osaka-prod-db-03"]
+START = "".join(f"node {node}\n" for node in NODES) + "property stonith-enabled=false\n"
+LEDGER = ["volume_for_ledger", "files_for_ledger", "address_of_ledger", "server_of_the_ledger"]
+GROUPS = f"""{START}rsc_defaults resource-stickiness=100 migration-threshold=2
+{"".join(f"primitive {name} {DUMMY}\n" for name in (*LEDGER, "address_of_the_shop", "server_of_the_shop"))}
+group ledger {" ".join(LEDGER)}
+group shop address_of_the_shop server_of_the_shop
+order ledger-first Mandatory: ledger shop
+"""
+PRIMARY = f"""{START}rsc_defaults resource-stickiness=100
+primitive address_of_the_database IPaddr2 params ip=192.168.0.203 cidr_netmask=24 op monitor interval=10
+primitive database_of_orders ocf:pacemaker:Stateful op monitor interval=10 role=Promoted op monitor interval=11
+clone orders database_of_orders meta promotable=true
+colocation together inf: address_of_the_database orders:Promoted
+"""
+
+
+def caption(cluster: Cluster, verb: str, *arguments: str, lang: str = "en") -> str:
+    before, count = cluster.world, len(cluster.history)
+    getattr(cluster, verb)(*arguments)
+    return build_headline(before, cluster.history[count:], lang)
+
+
+def find_primary(cluster: Cluster) -> str:
+    return cluster.running()["address_of_the_database"][0]
+
+
+@pytest.mark.parametrize(("lang", "end"), [("en", ". "), ("ja", "。")])
+@pytest.mark.parametrize("name", LEDGER[1:])
+def test_result_is_about_the_resource_that_was_killed(name, lang, end):
+    cluster = Cluster.from_config(GROUPS)
+    (node,) = cluster.running()[name]
+    cause, result, *_ = caption(cluster, "kill", name, lang=lang).split(end)
+    assert cause.startswith(name)
+    assert node in result
+    assert result.startswith(name) or lang == "ja"  # In Japanese, a count may have to do.
+
+
+def test_move_of_a_primary_is_told_as_a_promotion():
+    cluster = Cluster.from_config(PRIMARY)
+    node = next(node for node in NODES if node != find_primary(cluster))
+    assert caption(cluster, "move", "orders", node).startswith(
+        f"The promotion of database_of_orders on {node} was requested. database_of_orders was promoted on {node}"
+    )
+
+
+def test_new_primary_precedes_its_address():
+    cluster = Cluster.from_config(PRIMARY)
+    result = caption(cluster, "standby", find_primary(cluster)).split(". ")[1]
+    assert result.startswith(f"database_of_orders was promoted on {find_primary(cluster)}")
+
+
+@pytest.mark.parametrize("target", [0, 1])
+def test_comparison_is_about_the_service_that_was_killed_and_moved(target):
+    cluster = Cluster.from_config(GROUPS)
+    name = LEDGER[-1]
+    cluster.kill(name)
+    cluster.kill(name)
+    cluster.cleanup(name)
+    cluster.move(name, [node for node in NODES if node not in cluster.running()[name]][target])
+    comparison = cluster.what_if(migration_threshold=1)
+    assert comparison.resource == "ledger"
+    assert f"{name} moves to" in comparison.explanation
+
+
+def test_comparison_is_about_the_primary_and_names_where_it_is_blocked():
+    cluster = Cluster.from_config(PRIMARY)
+    node = find_primary(cluster)
+    cluster.kill("database_of_orders", node)
+    comparison = cluster.what_if(on_fail="block")
+    assert comparison.outcomes[1].startswith(f"database_of_orders is blocked on {node},")
+    assert comparison.explanation.startswith("With the change, database_of_orders ")
