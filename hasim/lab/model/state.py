@@ -230,6 +230,7 @@ class ObservableBoardState(HasTraits):
             session._restrict_mode(self.session._allowed_mode)
 
         def replace() -> None:
+            self.outcome.is_remark = True
             with self.hold_trait_notifications():
                 self.branches = branches
                 self._activate(branches.current)

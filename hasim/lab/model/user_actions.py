@@ -49,6 +49,8 @@ class StepOutcome:
     error: str = ""
     failed: bool = False
     """Whether the last command was rejected, in which case `printed` holds the reason."""
+    is_remark: bool = False
+    """Whether `lines` say how a session was opened, and so must be shown whole."""
     warning: str = ""
     """A short remark about the cluster after a step that did not raise an error."""
     earlier_output: dict[int, str] = field(default_factory=dict)

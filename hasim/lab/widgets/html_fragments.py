@@ -37,6 +37,8 @@ def render_log(lang: str, outcome: StepOutcome, *, hidden: bool = False) -> str:
     if not text:
         return error
     classes = "hasim-log hasim-failed" if outcome.failed and printed else "hasim-log"
+    if outcome.is_remark:
+        classes += " hasim-remark"
     link = f'tabindex="0" data-hasim-link="commands" title="{escape(translate("panel.commands", lang))}"'
     return f'<pre class="{classes}" lang="{lang}" {link}>{text}</pre>{error}'
 

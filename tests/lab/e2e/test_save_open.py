@@ -7,7 +7,7 @@ import pytest
 
 from hasim.session import Session
 from scripts import browser
-from tests.lab.lab_page import RESTART
+from tests.lab.lab_page import LAPTOP, RESTART
 from tests.lab.sample_cibs import LIVE_CIB, STATIC_CIB
 
 pytestmark = pytest.mark.browser
@@ -69,6 +69,25 @@ def test_session_is_exported_as_link_file_and_report(lab_page: Any, tmp_path: Pa
     (tmp_path / "three.jsonl").write_text(three.dumps(), encoding="utf-8")
     choose_file(lab_page, ".hasim-save-upload", tmp_path / "three.jsonl")
     page.wait_for_selector(".hasim-node[data-node=z]")
+
+
+@pytest.mark.exhaustive
+def test_remark_on_an_opened_file_is_whole_beside_a_backup_notice(lab_page: Any, tmp_path: Path) -> None:
+    page = lab_page.page
+    page.set_viewport_size(LAPTOP)
+    lab_page.open_lab()
+    lab_page.wait_for_board()
+    lab_page.click(".hasim-action-kill")
+    session = Session("tutorial")
+    session.kill("httpd")
+    (tmp_path / "cut.jsonl").write_text(session.dumps()[:-5], encoding="utf-8")
+    lab_page.open_tab("save")
+    choose_file(lab_page, ".hasim-save-upload", tmp_path / "cut.jsonl")
+    lab_page.wait_for_text(".hasim-log", "truncated")
+    lab_page.wait_for_text(".hasim-autosave", "was saved to")
+    lab_page.save_screenshot("truncated")
+    assert page.locator(".hasim-log").evaluate("(log) => log.scrollWidth <= log.clientWidth")
+    assert page.locator(".hasim-autosave").bounding_box()["width"] > 150
 
 
 @pytest.mark.exhaustive
