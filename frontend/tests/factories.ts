@@ -12,6 +12,7 @@ export const createInstance = (id: string, position: number): InstanceData => ({
   role: "",
   state: "running",
   is_helper: false,
+  has_failed: false,
   untracked: false,
   note: "",
   selection: "",

@@ -119,14 +119,14 @@ test("only a note that several resources show is shared", () => {
   assert.deepEqual([...findSharedNotes({ ...createNode("node1"), resources })], [["unmanaged", ["a", "c"]]]);
 });
 
-test("detail is reduced before text becomes smaller than 11 px", () => {
+test("a growing cluster loses detail and then its gaps, but not the size of its text", () => {
   const layouts = Array.from({ length: 100 }, (_, count) => chooseLayout(createContent(count), LAPTOP));
-  const densities = layouts.map(({ density }) => density);
+  const densities = layouts.map(({ density, isTight }) => (isTight ? "tight" : density));
   assert.deepEqual(
     densities.filter((density, index) => density !== densities[index - 1]),
-    ["full", "compact", "minimal"],
+    ["full", "compact", "tight"],
   );
-  assert.ok(layouts.every(({ density, size }) => size >= 11 || density === "minimal"));
+  assert.ok(layouts.every(({ size }) => size >= 11));
 });
 
 test("a partition has one run for each group of adjacent cards", () => {

@@ -7,6 +7,7 @@ from typing import Any
 from uuid import uuid4
 
 import ipywidgets as widgets
+import traitlets
 
 from hasim.i18n import translate
 from hasim.lab.model.context_menu import MenuItem, format_menu_title, list_cleanup_items, list_menu_items
@@ -63,6 +64,7 @@ class BoardView:
         self.cluster_widget.on_msg(lambda _, content, __: self.animator.seek(controller.session, **content))
         self.panels = PanelArea(controller, self._create_panel)
         controller.observe(lambda _: self._update_scores(), ["scored", "ticks"])
+        traitlets.dlink((controller, "selected"), (self.cluster_widget, "selected"))
         controller.observe(self._on_refresh, "revision")  # Update the diagram before the controls.
         self.toolbar = Toolbar(controller, self._toggle_terminal, self._clean_up)
         controller.observe(lambda _: self.panels.refresh(), "revision")

@@ -28,7 +28,7 @@ FIND_PROBLEMS = """() => {
     for (const other of all('.hasim-viewport :is(.hasim-message, .hasim-client)'))
       if (overlaps(setting.getBoundingClientRect(), other.getBoundingClientRect()))
         problems.push(`covered: ${setting.textContent}`);
-  for (const part of all('.hasim-viewport :is(.overflowing > *, .hasim-inactive)'))
+  for (const part of all('.hasim-viewport :is(.overflowing > *, .overflowing .hasim-resources, .hasim-inactive)'))
     if (part.scrollHeight > part.clientHeight + 2) problems.push(`scrolls: ${part.innerText}`);
   const [plot] = all('.hasim-plot');
   if (plot.scrollWidth > plot.clientWidth || plot.scrollHeight > plot.clientHeight) problems.push('the plots scroll');

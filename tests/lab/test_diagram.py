@@ -14,7 +14,7 @@ MEASURE = """(mayScroll) => {
   const diagram = document.querySelector(".hasim-diagram");
   const outside = [...diagram.querySelectorAll("div, span")].filter((element) => {
     // A crowded card scrolls by design. How far its content extends depends on the installed fonts.
-    if (mayScroll && element.parentElement.closest(".overflowing > [tabindex]")) return false;
+    if (mayScroll && element.parentElement.closest(".overflowing div[tabindex]:not([role])")) return false;
     const { width, top, bottom, left, right } = element.getBoundingClientRect();
     return width && Math.max(view.top - top, bottom - view.bottom, view.left - left, right - view.right) > 1;
   }).map((element) => element.className);

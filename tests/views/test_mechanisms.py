@@ -133,6 +133,19 @@ def test_helper_recedes_unless_it_has_failed() -> None:
     assert not any(item["is_helper"] for item in draw(session)["nodes"][0]["resources"])
 
 
+def test_failure_stays_with_a_resource_until_it_is_cleaned_up() -> None:
+    def list_failed() -> list[str]:
+        return [item["id"] for node in draw(session)["nodes"] for item in node["resources"] if item["has_failed"]]
+
+    session = Session("tutorial")
+    for _ in range(3):
+        session.kill("httpd")
+    assert session.running()["httpd"] == ["node2"]
+    assert list_failed() == ["httpd"]
+    session.cleanup("httpd")
+    assert list_failed() == []
+
+
 def test_even_split_says_no_quorum_once_for_each_partition() -> None:
     session = start("property stonith-enabled=true", nodes=[*THREE, "node4"])
     session.partition(["node1", "node2"], ["node3", "node4"])

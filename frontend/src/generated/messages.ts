@@ -107,6 +107,7 @@ export interface ClusterWidgetState {
   opened_count: number;
   present: PresentData | null;
   scores: ScoreOverlayData | null;
+  selected: string;
   view_data: AnimationData | null;
 }
 
@@ -243,6 +244,7 @@ export interface FrameData {
 export interface InactiveData {
   id: string;
   kind: string;
+  has_failed: boolean;
   note: string;
   selection: string;
 }
@@ -265,6 +267,7 @@ export interface InstanceData {
   state: string;
   untracked: boolean;
   is_helper: boolean;
+  has_failed: boolean;
   note: string;
   selection: string;
   position: number;

@@ -35,6 +35,8 @@ class ClusterWidget(FrontendWidget):
     present: PresentData | None = create_json_trait()
     scores: ScoreOverlayData | None = create_json_trait()
     """The result of `build_score_overlay`."""
+    selected = traitlets.Unicode().tag(sync=True)
+    """The resource that the toolbar acts on, which keeps its name on a crowded card."""
     opened_count = traitlets.Int().tag(sync=True)
     """The number of times that another session was opened. The diagram then gives back the room that it has taken."""
 

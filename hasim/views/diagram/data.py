@@ -11,7 +11,10 @@ class CountdownData(TypedDict):
 
 
 class InstanceData(TypedDict):
-    """A resource on a node. `position` is its index in the configuration. A helper is drawn without detail."""
+    """A resource on a node. `position` is its index in the configuration. A helper is drawn without detail.
+
+    `has_failed` is whether the resource has a fail count on any node.
+    """
 
     id: str
     key: str
@@ -22,6 +25,7 @@ class InstanceData(TypedDict):
     state: str
     untracked: bool
     is_helper: bool
+    has_failed: bool
     note: str
     selection: str
     position: int
@@ -64,6 +68,7 @@ class InactiveData(TypedDict):
 
     id: str
     kind: str
+    has_failed: bool
     note: str
     selection: str
 

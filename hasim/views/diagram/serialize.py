@@ -188,6 +188,7 @@ def _serialize_instance(instance: cluster.InstanceView, positions: dict[str, int
         "state": instance.state,
         "untracked": instance.state == "untracked",
         "is_helper": instance.resource.is_helper and not _needs_attention(instance),
+        "has_failed": any(instance.resource.fail_counts.values()),
         "note": label_instance(instance, lang),
         "selection": str(cluster.Selection("resource", (instance.resource.id, instance.node.name))),
         "position": positions.get(instance.resource.id, 0),
@@ -206,6 +207,7 @@ def _serialize_inactive(resource: cluster.ResourceView, lang: str) -> InactiveDa
     return {
         "id": resource.id,
         "kind": resource.kind,
+        "has_failed": any(resource.fail_counts.values()),
         "note": label_unmanaged(resource, lang),
         "selection": str(cluster.Selection("resource", (resource.id,))),
     }

@@ -95,6 +95,12 @@ def test_projector_shows_every_fail_count_and_captures_keyboard_until_escape(lab
     keys.press("PageDown")
     page.wait_for_selector(".hasim-fullscreen .hasim-note")
     page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
+    view = page.locator(".hasim-fullscreen .hasim-cluster-view")
+    view.focus()  # as when the button that had the focus is hidden
+    assert view.evaluate("(view) => getComputedStyle(view).outlineStyle") == "none"
+    keys.press("Tab")
+    keys.press("Shift+Tab")
+    assert view.evaluate("(view) => getComputedStyle(view).outlineStyle") != "none"
     problems = kill_until_both_nodes_give_up(lab_page)
     lab_page.save_screenshot("projector")
     assert "Placement" in page.evaluate(LIST_PLOT_TEXTS)

@@ -45,6 +45,8 @@ export interface RenderContext {
   scores: ScoreOverlayData | null;
   /** Whether the scores apply to this frame. */
   hasScores: boolean;
+  /** The ID of the resource, group or clone that the toolbar acts on. */
+  selected: string;
   /** Whether this is the last frame and the animation has ended. */
   isResult: boolean;
   /** Whether the kernel is still computing further frames. */
@@ -59,7 +61,9 @@ const addTooltip = (element: HTMLElement, title: string) => Object.assign(elemen
 /** Create a name that, if a card is too narrow for it, wraps between its parts. */
 function createName(tag: "span" | "b", className: string, name: string) {
   const element = createElement(tag, className);
-  for (const part of name.split(/(?<=[_.])/)) element.append(part, document.createElement("wbr"));
+  const [first, ...others] = name.split(/(?<=[_.])/);
+  element.append(first);
+  for (const part of others) element.append(document.createElement("wbr"), part);
   return element;
 }
 
@@ -90,7 +94,7 @@ const createVacancy = ({ id, kind, clone, is_helper: isHelper }: InstanceData) =
   createBox(`hasim-vacancy ${clone ? "clone" : ""} ${isHelper ? "helper" : ""}`, createIcon(kind), createText("", id));
 
 function createResource(
-  { id, key, kind, role, note, clone, selection, state, is_helper: isHelper }: InstanceData,
+  { id, key, kind, role, note, clone, selection, state, is_helper: isHelper, has_failed: hasFailed }: InstanceData,
   node: string,
   context: RenderContext,
   hasSharedNote: boolean,
@@ -99,6 +103,8 @@ function createResource(
   const isPromoted = ["Promoted", "Master"].includes(role);
   const monitor = context.frame.monitors[selection];
   const isSelected = context.scores?.members.includes(id);
+  const isChosen = context.selected === id || (clone !== "" && context.selected === clone);
+  const isAbnormal = !["running", "pending", "stopped"].includes(state);
   const flags: Record<string, unknown> = {
     helper: isHelper && !isSelected,
     clone,
@@ -106,6 +112,7 @@ function createResource(
     moved: origin,
     selected: isSelected,
     shared: hasSharedNote,
+    named: isChosen || isSelected || hasFailed || isPromoted || origin || isAbnormal,
   };
   const element = createBox(
     ["hasim-resource", state, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
@@ -129,6 +136,7 @@ function createResources(node: NodeData, context: RenderContext, sharedNotes: Ma
   for (const resource of fillSlots(node, context.slots)) {
     if (resource.group && !groups.has(resource.group)) {
       const label = createBox("hasim-group-name", createText("hasim-tag", `${context.labels.group} `), resource.group);
+      label.classList.toggle("named", resource.group === context.selected);
       groups.set(resource.group, container.appendChild(createBox("hasim-group", label)));
     }
     (groups.get(resource.group) || container).append(
@@ -143,11 +151,11 @@ function createResources(node: NodeData, context: RenderContext, sharedNotes: Ma
 /** Create the row of a resource that has failed on a node, is banned from it, or was moved to it. */
 function createRestriction(restriction: RestrictionData, labels: DiagramLabels) {
   const { id, note, detail, allowed, selection, can_unmove: canUnmove } = restriction;
-  const text = createElement("span", "", allowed ? `${id}: ` : `⊘ ${id}: `);
+  const text = createName("span", "", allowed ? `${id}: ` : `⊘ ${id}: `);
   text.append(createElement("span", "hasim-resource-note", note));
   if (detail) addTooltip(text, `${note} ${detail}`).append(createElement("span", "hasim-detail", ` ${detail}`));
   const row = createBox(
-    `hasim-restriction ${allowed ? "allowed" : ""}`,
+    `hasim-restriction ${allowed ? "allowed" : ""} ${canUnmove ? "linked" : ""}`,
     makeSelectable(text, selection, `${id}: ${note}`, detail),
   );
   row.dataset.hasimDefaultSelection = selection;
@@ -161,7 +169,7 @@ function createRestriction(restriction: RestrictionData, labels: DiagramLabels) 
 
 const createFact = ({ icon, tone, text, countdown }: FactData) =>
   createBox(
-    `hasim-fact ${icon} ${tone}`,
+    `hasim-fact ${icon} ${tone} ${countdown || ["ok", "warning", "error"].includes(tone) ? "" : "idle"}`,
     createIcon(icon),
     createBox("", createText("hasim-fact-text", `${text} `), createCountdown(countdown)),
   );
@@ -336,16 +344,17 @@ function createDevice({ name, icon, title, note, tone, selection, is_needed: isN
 const createSetting = ({ label, value, option, tone }: SettingData) =>
   addTooltip(createBox(`hasim-setting ${tone}`, `${label}: `, createElement("b", "", value)), option);
 
-function createInactive({ frame, labels, scores }: RenderContext) {
+function createInactive({ frame, labels, scores, selected }: RenderContext) {
   const drawnIds = new Set(frame.nodes.flatMap((node) => node.resources.map(({ id }) => id)));
   const items = frame.inactive
     .filter(({ id }) => !drawnIds.has(id))
-    .map(({ id, note, selection }) => {
+    .map(({ id, note, selection, has_failed: hasFailed }) => {
       const element = createElement(
         "span",
         `hasim-inactive-resource ${scores?.members.includes(id) ? "selected" : ""}`,
         note ? `${id} (${note})` : id,
       );
+      element.classList.toggle("named", hasFailed || id === selected);
       element.title = id;
       element.dataset.hasimResource = "stopped";
       return makeSelectable(element, selection, id);
@@ -370,16 +379,21 @@ export function createDiagram(context: RenderContext, layout: Layout): HTMLEleme
   const brokenLinks = (usesGrid(frame) ? frame.broken_links : []).map(({ text, selection }) =>
     makeSelectable(createElement("span", "hasim-broken-link", text), selection, text),
   );
-  const inactive = createInactive(context); // it takes the place of a missing client, which leaves room for the devices
+  const inactive = createInactive(context);
+  const isInactiveAbove = !client && !layout.isTight; // in the place of the client, which leaves room for the devices
   const aside = createBox("hasim-aside", ...frame.devices.filter(isBesideClient).map(createDevice), splitButton);
   const lowerDevices = frame.devices.filter((device) => !isBesideClient(device)).map(createDevice);
   const devices = createBox("hasim-devices", ...brokenLinks, ...lowerDevices);
+  devices.classList.toggle("three", devices.childElementCount === 3);
+  devices.classList.toggle("many", devices.childElementCount > 3);
   const diagram = createBox(
     "hasim-diagram",
-    createBox("hasim-diagram-header", settings, client || inactive, aside),
+    createBox("hasim-diagram-header", settings, isInactiveAbove ? inactive : client, aside),
     createNodes(context, layout),
-    createBox("hasim-diagram-footer", client && inactive, devices),
+    createBox("hasim-diagram-footer", !isInactiveAbove && inactive, devices),
   );
+  diagram.classList.toggle("tight", layout.isTight);
+  diagram.classList.toggle("clientless", !client);
   diagram.dataset.density = layout.density;
   diagram.style.fontSize = `${layout.size}px`;
   diagram.style.setProperty("--hasim-vote-lines", String(layout.voteLines));

@@ -91,6 +91,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
       slots: reserved,
       scores: model.get("scores"),
       hasScores,
+      selected: model.get("selected"),
       isResult,
       isIncomplete,
     };
@@ -298,6 +299,12 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   window.addEventListener("keydown", skip, { capture: true, signal });
   root.addEventListener(SEEK_EVENT, (event) => seek((event as CustomEvent<Seek>).detail));
   root.addEventListener("click", skip, { capture: true });
+  // The view also gets the focus that a hidden button loses, which an audience need not see.
+  root.addEventListener(
+    "keyup",
+    ({ key, target }) => key === "Tab" && root.classList.toggle("tabbed", target === root),
+  );
+  root.addEventListener("blur", () => root.classList.remove("tabbed"));
 
   /** Let the browser paint the first frame of a step before the rest of the animation is processed. */
   let paintTimer = 0;
@@ -315,6 +322,7 @@ function createPlayer({ model, el, signal }: ViewContext<ClusterWidgetState>, la
   }
   model.on("change:present", showPresent);
   model.on("change:scores", redraw);
+  model.on("change:selected", () => viewport.querySelector(".crowded, .tight") && redraw()); // else all have names
   model.on("change:opened_count", renderer.resetSizes);
   signal.addEventListener("abort", () => {
     stop();

@@ -1,10 +1,13 @@
-// Chooses the diagram's grid and scale from the viewport and the configuration. This module does not access the DOM.
+// Chooses the diagram's grid and scale from the viewport and the configuration, so that no step moves the cards. The
+// estimates only reserve room, and never cost a name. This module does not access the DOM.
 
 import type { DeviceData, InventoryData, NodeData, SceneData } from "../../generated/messages";
 
 export interface Layout {
-  /** Resources are drawn as rows with icons, as pills side by side, or as squares. */
-  density: "full" | "compact" | "minimal";
+  /** Resources are drawn as rows with icons, or as pills side by side. fit.ts goes further on the cards that need it. */
+  density: "full" | "compact";
+  /** Whether the cards also get the gaps around them, and the lines that are reserved for the votes. */
+  isTight: boolean;
   /** The font size in pixels. */
   size: number;
   columns: number;
@@ -31,7 +34,6 @@ export type Room = { width: number; height: number; minSize: number; maxSize: nu
 const MIN_FONT_SIZE_PX = 11;
 const DEFAULT_FONT_SIZE_PX = 15;
 const FONT_SIZE_STEP_PX = 0.5;
-const MINIMAL_FONT_RATIO = 0.8;
 const LARGE_MODE_LINES = 36; // lines of text per window height, which gives 20 px at 720 px
 const MAX_SINGLE_ROW_NODES = 5;
 const MIN_SINGLE_ROW_CARD_WIDTH_PX = 100;
@@ -167,6 +169,12 @@ function getFooterHeight({ hasDeviceRow, hasClient, nodeCount }: Content) {
 export const computeHeight = ({ marginHeight, rows, cardHeight, size }: Layout) =>
   Math.ceil((marginHeight + rows * cardHeight) * size);
 
+/** Return a layout that takes all of the room, and gives the cards as much of it as possible. */
+export function tightenLayout(layout: Layout, { height }: Room): Layout {
+  const cardHeight = (height / layout.size - layout.marginHeight) / layout.rows;
+  return { ...layout, density: "compact", isTight: true, cardHeight };
+}
+
 /** Return the most detailed and largest layout in which the cards have room for their resources and for a few facts. */
 export function chooseLayout(content: Content, room: Room): Layout {
   const { width, height, minSize, maxSize } = room;
@@ -179,14 +187,14 @@ export function chooseLayout(content: Content, room: Room): Layout {
     const cardWidth = Math.max(1, width / size / columns - CARD_GAP_EM);
     const textScale = Math.max(SMALL_TEXT_EM, Math.min(1, minSize / size)); // of notes, facts and votes
     const isNarrow = rows === 1 && cardWidth < NARROW_CARD_EM;
-    const voteLines = isNarrow && density !== "minimal" ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
+    const voteLines = isNarrow ? Math.min(4, Math.ceil(VOTES_WIDTH_EM / cardWidth)) : 2;
     const marginHeight = CLIENT_ROW_EM + voteLines * LINE_EM * textScale + rows * ROW_GAP_EM + getFooterHeight(content);
     const available = (height / size - marginHeight) / rows;
     const factHeight = factLines && (factLines + Number(isNarrow)) * LINE_EM * textScale;
     const needed = HEADER_EM + factHeight + estimateResourceHeight(content, density, cardWidth);
     const cardHeight = Math.min(available, Math.max(needed, estimateCrowdedHeight(content, cardWidth, textScale)));
     const nameLength = Math.floor(cardWidth / NAME_CHARACTER_EM);
-    const layout = { density, size, columns, rows, voteLines, cardHeight, marginHeight, nameLength };
+    const layout = { density, isTight: false, size, columns, rows, voteLines, cardHeight, marginHeight, nameLength };
     return [layout, (available - needed) * rows];
   }
 
@@ -198,5 +206,5 @@ export function chooseLayout(content: Content, room: Room): Layout {
   }
   // At the smallest size, names matter more than the room for facts.
   const [compact, slack] = plan("compact", minSize, 0);
-  return slack >= 0 ? compact : plan("minimal", MINIMAL_FONT_RATIO * minSize, 0)[0];
+  return slack >= 0 ? compact : tightenLayout(compact, room);
 }

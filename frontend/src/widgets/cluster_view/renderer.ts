@@ -4,12 +4,22 @@ import morphdom from "morphdom";
 import { createSvgElement } from "../../dom";
 import type { SceneData } from "../../generated/messages";
 import { createDiagram, type RenderContext } from "./diagram";
-import { type Content, chooseLayout, computeHeight, describeContent, type Layout, type Room } from "./layout";
-import { createRoomDivider, measureHiddenHeight } from "./room";
+import { createFitter } from "./fit";
+import { createFitCache } from "./fit_cache";
+import {
+  type Content,
+  chooseLayout,
+  computeHeight,
+  describeContent,
+  type Layout,
+  type Room,
+  tightenLayout,
+} from "./layout";
+import { createRoomDivider } from "./room";
 import { formatPath, routeWires } from "./wires";
 
 const MOVE_DURATION_MS = 600;
-const CARD_EDGE_PX = 8; // the borders and the padding below the content
+const ANIMATION_DELAY = "--hasim-animation-delay";
 
 /** The position of each resource instance, by its key. */
 export type ResourceBoxes = Map<string | undefined, { element: HTMLElement; x: number; y: number; node?: string }>;
@@ -42,15 +52,6 @@ function drawWires(diagram: HTMLElement, frame: SceneData) {
   diagram.append(layer); // prepending would restyle all siblings
 }
 
-/** Add a class to the cards whose content does not fit, and return them. */
-function markOverflow(diagram: HTMLElement, className: "crowded" | "condensed" | "overflowing") {
-  const cards = [...diagram.querySelectorAll(".hasim-nodes > .hasim-node")].filter(
-    (card) => measureHiddenHeight(card) > 1,
-  );
-  for (const card of cards) card.classList.add(className);
-  return cards;
-}
-
 /** Return a string that is the same for contexts with the same diagram. */
 function getContentKey({
   frame: { time, clock, text, log, duration, events, ...content },
@@ -59,8 +60,9 @@ function getContentKey({
   slots,
   scores,
   hasScores,
+  selected,
 }: RenderContext) {
-  return JSON.stringify([content, moved, rebooted, slots, scores, hasScores]);
+  return JSON.stringify([content, moved, rebooted, slots, scores, hasScores, selected]);
 }
 
 /** Return the functions that draw frames in the `viewport` element. */
@@ -70,6 +72,7 @@ export function createRenderer(viewport: HTMLElement) {
   let content: Content | undefined;
   let layout: Layout;
   let layoutKey = "";
+  let fitCache = createFitCache();
   let shownKey = "";
   let moveEndTime = 0;
   const measureResources = (): ResourceBoxes =>
@@ -94,35 +97,38 @@ export function createRenderer(viewport: HTMLElement) {
     content = describeContent(frame, content);
     const currentRoom = room ?? measureRoom();
     const key = JSON.stringify([content, currentRoom]);
-    if (key !== layoutKey) layout = chooseLayout(content, currentRoom);
+    if (key !== layoutKey) {
+      layout = chooseLayout(content, currentRoom);
+      fitCache = createFitCache();
+    }
     layoutKey = key;
     divider.setHeight(computeHeight(layout));
   }
 
-  /** Condense the cards whose content does not fit. If that is not enough, all cards grow for good, and at last they scroll. */
+  /** Fit the content into the cards, which may grow for good. Return false if that takes a tight layout. */
   function fitCards(diagram: HTMLElement) {
-    if (!markOverflow(diagram, "crowded").length) return;
-    const overflowing = markOverflow(diagram, "condensed").filter((card) => measureHiddenHeight(card) > 1);
-    if (!overflowing.length) return;
-    const needed = Math.max(...overflowing.map((card) => card.scrollHeight + CARD_EDGE_PX)) / layout.size;
-    layout = { ...layout, cardHeight: Math.max(layout.cardHeight, needed) };
-    diagram.style.setProperty("--hasim-card-height", `${layout.cardHeight}em`);
-    divider.setHeight(computeHeight(layout));
-    markOverflow(diagram, "overflowing");
-    for (const part of diagram.querySelectorAll<HTMLElement>(
-      ".overflowing > :is(.hasim-node-body, .hasim-node-footer)",
-    ))
-      if (measureHiddenHeight(part) > 0) part.tabIndex = 0; // allow scrolling with the keyboard
+    const fitter = createFitter(diagram, layout.size);
+    const neededHeight = fitter.condense();
+    if (neededHeight > layout.cardHeight && !layout.isTight) {
+      layout = { ...layout, cardHeight: neededHeight };
+      diagram.style.setProperty("--hasim-card-height", `${layout.cardHeight}em`);
+      divider.setHeight(computeHeight(layout));
+    }
+    if (fitter.dropDetails()) return true;
+    if (layout.isTight) fitter.force();
+    return layout.isTight;
   }
 
   /** Draw a frame, and animate the resources from `previousBoxes`. The elements are reused if the content is unchanged. */
-  function show(context: RenderContext, previousBoxes?: ResourceBoxes | null) {
+  function show(context: RenderContext, previousBoxes?: ResourceBoxes | null): void {
     updateLayout(context.frame);
     const key = JSON.stringify([layoutKey, layout, context.labels.client]) + getContentKey(context);
     const previous = viewport.querySelector<HTMLElement>(".hasim-diagram");
     if (previous && key === shownKey) return; // most clock ticks change nothing
     shownKey = key;
     let diagram = createDiagram(context, layout);
+    const cache = layout.isTight ? fitCache : null; // other cards take at most three steps, and may still grow
+    cache?.restore(diagram);
     const [focused, expanded] = [":focus", "[aria-expanded]"].map(
       (selector) => viewport.querySelector<HTMLElement>(selector)?.dataset.hasimSelection,
     );
@@ -130,15 +136,22 @@ export function createRenderer(viewport: HTMLElement) {
       !selection ? null : viewport.querySelector<HTMLElement>(`[data-hasim-selection="${CSS.escape(selection)}"]`);
     if (previous && context.isIncomplete && moveEndTime < performance.now()) {
       // The first frame of a step differs little from the last result, so most elements keep their style and layout.
+      diagram.style.setProperty(ANIMATION_DELAY, previous.style.getPropertyValue(ANIMATION_DELAY)); // all of them inherit it
       morphdom(previous, diagram);
       diagram = previous;
     } else {
-      diagram.style.setProperty("--hasim-animation-delay", `-${performance.now()}ms`); // CSS animations continue across frames
+      diagram.style.setProperty(ANIMATION_DELAY, `-${performance.now()}ms`); // CSS animations continue across frames
       viewport.replaceChildren(diagram);
     }
     find(focused)?.focus({ preventScroll: true });
     find(expanded)?.setAttribute("aria-expanded", "true");
-    fitCards(diagram);
+    cache?.verify(diagram);
+    if (!fitCards(diagram)) {
+      layout = tightenLayout(layout, room ?? measureRoom());
+      show(context, previousBoxes);
+      return;
+    }
+    cache?.store(diagram);
     const moves = previousBoxes ? findMoves(previousBoxes, context.isResult) : [];
     drawWires(diagram, context.frame);
     for (const [element, transform] of moves)

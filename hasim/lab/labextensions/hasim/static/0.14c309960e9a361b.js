@@ -1,4 +1,4 @@
-"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{135(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
+"use strict";(self.rspackChunkhasim=self.rspackChunkhasim||[]).push([[0],{137(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The notice lies over the Board, which cannot be used without a server, and leaves the lesson readable. */
 .hasim-notice.hasim-alert {
   position: absolute; top: 72px; right: 4%; z-index: 100;
   display: flex; flex-flow: column nowrap; align-items: flex-start; gap: 12px;
@@ -21,7 +21,7 @@
 .hasim-backup-outcomes { margin: 0; padding-left: 20px; line-height: 1.5; }
 .hasim-backup-offer, .hasim-backup-claim { gap: 8px; max-width: 520px; line-height: 1.5; }
 .hasim-backup-offer p, .hasim-backup-claim p { margin: 0; }
-`,""]),i.d(e,{},{A:o})},120(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=i.n(r),n=i(121),h=i.n(n),m=new URL(i(122),i.b),l=o()(s()),d=h()(m);l.push([a.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
+`,""]),i.d(e,{},{A:o})},122(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=i.n(r),n=i(123),m=i.n(n),h=new URL(i(124),i.b),l=o()(s()),d=m()(h);l.push([a.id,`/* The Board is a column of fixed height: the toolbar, the diagram, the plots and the status line. Only panels scroll. */
 .hasim-controls { box-sizing: border-box; height: clamp(560px, 100vh - 48px, 860px); margin: 0; overflow: hidden;
   width: 100%; color: var(--jp-ui-font-color1, var(--hasim-text)); background: var(--jp-layout-color1, var(--hasim-background)); }
 .hasim-controls:not(.hasim-large) { border: 1px solid var(--hasim-divider); }
@@ -162,7 +162,7 @@
 .hasim-why p { margin: 2px 0 4px; }
 .hasim-why .hasim-cause { font-size: 14px; font-weight: 600; }
 
-/* The status bar has one line. An error, or a notice that is pointed at, extends upward, so that nothing moves. */
+/* The status bar has one line. An error, a remark on an opened file, or a notice that is pointed at, extends upward, so that nothing moves. */
 .hasim-log { margin: 0; color: var(--hasim-text); font-family: var(--jp-code-font-family, monospace); }
 .hasim-controls .hasim-log samp { font: inherit; }
 .hasim-controls:not(.hasim-large) > .hasim-status-bar {
@@ -176,7 +176,9 @@
   & .hasim-log { color: var(--hasim-muted); cursor: pointer; }
   & .hasim-log:not(.hasim-failed) samp { display: none; }
   & .hasim-log:hover { text-decoration: underline; }
-  & :is(.hasim-log.hasim-failed, [role="status"]:is(:hover, :focus)) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & :is(.hasim-log.hasim-failed, .hasim-remark, [role="status"]:is(:hover, :focus)) { white-space: pre-wrap; overflow-wrap: anywhere; }
+  & > .hasim-output:has(.hasim-remark) { flex: 1 0 auto; max-width: 100%; }
+  &:has(> .hasim-autosave [role="status"]) > .hasim-output:has(.hasim-remark) { flex-grow: 0; max-width: 65%; }
   & .hasim-failed samp { color: var(--hasim-error); }
   & [role="alert"] { margin: 0 !important; }
   & > .hasim-autosave { border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); }
@@ -204,7 +206,7 @@
 .hasim-scripted .hasim-note-bar > .widget-html-content { display: grid; min-height: 2.5em; }
 .hasim-note { border-left: 5px solid var(--hasim-accent); background: var(--hasim-accent-surface); color: var(--hasim-text); align-content: center; padding: 0 12px; line-height: 1.25; }
 .hasim-note p { margin: 0; }
-`,""]),i.d(e,{},{A:l})},128(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
+`,""]),i.d(e,{},{A:l})},130(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The form for resources and constraints, in the playground and in the Configuration panel. */
 .hasim-builder {
   margin: 0;
   & .hasim-builder-row { flex-wrap: nowrap; align-items: start; padding: 4px 0; border-bottom: 1px solid var(--hasim-divider); }
@@ -241,7 +243,7 @@
 .hasim-lecture > .hasim-lecture-panel { margin-right: auto !important; }
 .hasim-large .hasim-builder-title { height: auto; }
 .hasim-large .hasim-builder-message pre { display: none; } /* The log shows the commands in full. */
-`,""]),i.d(e,{},{A:o})},116(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The caption of the cluster view; see caption.ts. It reserves a fixed height, so that the diagram does not move. */
+`,""]),i.d(e,{},{A:o})},118(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The caption of the cluster view; see caption.ts. It reserves a fixed height, so that the diagram does not move. */
 .hasim-cluster-view .hasim-caption { flex: none; height: 3.75em; overflow: hidden auto; scrollbar-width: thin; font-size: 14px; line-height: 1.25; }
 @container hasim-cluster-view (width < 520px) { .hasim-cluster-view .hasim-caption { height: 5em; font-size: 12px; } }
 .hasim-cluster-view .hasim-headline { overflow-wrap: anywhere; }
@@ -252,7 +254,7 @@
 .hasim-cluster-view .hasim-log-line { display: block; padding: 0 .4em; overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
   font: 11px/1.55 var(--jp-ui-font-family, sans-serif); background: var(--hasim-surface); border-left: 3px solid var(--hasim-border); }
 .hasim-cluster-view .hasim-log-line:empty { display: none; }
-`,""]),i.d(e,{},{A:o})},125(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
+`,""]),i.d(e,{},{A:o})},127(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The card of a task or a question. The repeated class overrides Jupyter's rules for widgets and outputs. */
 .hasim-card.hasim-card {
   display: flex; flex-direction: column; box-sizing: border-box; margin: 2px 0; overflow: hidden; outline: 0;
   border: 1px solid var(--hasim-divider); border-radius: 8px; color: var(--hasim-text); background: var(--hasim-background);
@@ -332,7 +334,7 @@
 /* The folded text after a prediction. nbclassic removes the marker of a summary. */
 .rendered_html summary { display: list-item; }
 :is(.hasim-explanation, .hasim-follow-up) > summary { color: var(--hasim-accent); text-decoration: underline; cursor: pointer; }
-`,""]),i.d(e,{},{A:o})},115(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The cluster view. */
+`,""]),i.d(e,{},{A:o})},117(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The cluster view. */
 .hasim-cluster-view {
   --hasim-view-background: var(--jp-layout-color1, var(--hasim-background)); --hasim-view-foreground: var(--jp-ui-font-color1, var(--hasim-text));
   container: hasim-cluster-view / inline-size; position: relative; display: flex; flex-direction: column; height: 100%; box-sizing: border-box; padding: 4px 8px; outline-offset: -2px;
@@ -351,7 +353,7 @@
   & b { display: block; }
   &.large { font-size: 22px; }
 }
-`,""]),i.d(e,{},{A:o})},126(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
+`,""]),i.d(e,{},{A:o})},128(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`.hasim-commands { background: var(--hasim-background); color: var(--hasim-text); padding: 4px 8px; font: 14px/1.45 sans-serif; }
 .hasim-command { display: flex; gap: 8px; align-items: baseline; margin: 2px 0; }
 .hasim-command span { flex: 0 0 6em; color: var(--hasim-muted); }
 .hasim-command code {
@@ -362,7 +364,7 @@
 .hasim-command button { flex: 0 0 auto; font-size: 12px; cursor: pointer; }
 .hasim-save-url .hasim-command span { display: none; }
 .hasim-save-url .hasim-command code { white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
-`,""]),i.d(e,{},{A:o})},117(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
+`,""]),i.d(e,{},{A:o})},119(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The diagram; see diagram.ts. Lengths are in em, so that the font size scales it. Color is never the only indication of a state. */
 .hasim-cluster-view .hasim-viewport { flex: 1 1 auto; height: 340px; min-height: 0; position: relative; overflow: hidden; display: flex; }
 .hasim-cluster-view .hasim-diagram-placeholder { flex: 1; display: grid; place-items: center; border: 2px dashed var(--hasim-border);
   border-radius: 10px; font-size: 20px; text-align: center; padding: 20px; }
@@ -374,7 +376,7 @@
 .hasim-cluster-view .hasim-diagram {
   /* The scripts override these properties. */
   --hasim-columns: 1; --hasim-rows: 1; --hasim-vote-lines: 2; --hasim-card-height: 0em; --hasim-margin-height: 0em;
-  --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0;
+  --hasim-animation-delay: 0s; --hasim-countdown-fraction: 0; --hasim-text-scale: 1;
   --hasim-small-text: clamp(.85em, var(--hasim-min-font-size, 11px), 1em);
   container-type: size; position: absolute; inset: 0; isolation: isolate; line-height: 1.2;
   /* layout.ts reserves the height of each row. */
@@ -426,14 +428,10 @@
   & .hasim-nodes.dense { --hasim-card-gap: .6em; }
   & .hasim-nodes:has(> .redundant) { --hasim-card-gap: 7em; }
   & .hasim-node-body { display: flex; flex-direction: column; gap: .2em; }
-  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { overflow: hidden auto; scrollbar-width: thin; }
-  & :is(.hasim-node.crowded .helper, .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
-  & :is(.overflowing :is(.hasim-detail, .hasim-group-name, .hasim-previous-node), .overflowing.fencing > * > .hasim-node-state) { display: none; }
+  & :is(.hasim-node.crowded .helper:not(.named), .crowded .shared > .hasim-resource-note, .hasim-shared-note:not(.crowded *)) { display: none; }
   & .hasim-shared-note { padding: 0 .3em; color: var(--hasim-view-foreground); font-size: var(--hasim-small-text); font-weight: 600; }
   & .condensed > :is(.hasim-node-body, .hasim-node-footer) { font-stretch: semi-condensed; line-height: 1; }
   & .hasim-node.condensed :is(.hasim-vacancy, .hasim-group:not(:has(.hasim-resource))) { display: none; }
-  & .overflowing > :is(.hasim-node-body, .hasim-node-footer) { padding-bottom: .15em; } /* for the descenders */
-  & .overflowing > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
   & .hasim-node { position: relative; display: flex; flex-direction: column; gap: .15em; min-width: 0; padding: 0 .4em .25em;
     border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
   & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .25em 0 .05em; }
@@ -573,12 +571,54 @@
     & .dense .hasim-score { position: absolute; top: .1em; right: .2em; padding: 0 .3em; font-size: var(--hasim-small-text); }
     & .dense .hasim-node:has(.hasim-score) .hasim-node-header { padding-right: 3.2em; }
   }
-  &[data-density="minimal"] .hasim-vacancy { width: 1em; height: 1em; padding: 0; }
-  /* Minimal density: a healthy resource is a square with a tooltip. */
-  &[data-density="minimal"] .hasim-resource:is(.running, .pending, .stopped):not(.selected, .promoted, .moved) {
+
+  /* A tight diagram gives the cards all the room that the other parts do not fill. */
+  &.tight {
+    grid-template-rows: 2.4em 1.1em minmax(0, 1fr) auto;
+    &.clientless {
+      grid-template-rows: auto .5em minmax(0, 1fr) auto;
+      & .hasim-diagram-header { display: flex; justify-content: space-between; }
+      & .hasim-settings { display: flex; flex-wrap: wrap; column-gap: 1em; }
+      & .hasim-aside { flex: none; }
+    }
+    & .hasim-nodes { --hasim-vote-lines: 0; --hasim-row-height: 1fr; padding: 0 .3em; }
+    & .hasim-nodes.grid { --hasim-card-gap: .6em; }
+    & .hasim-diagram-footer { display: flex; flex-direction: column; align-items: center; max-height: none; padding-top: 0; }
+    & .hasim-diagram-footer > .hasim-inactive { max-width: 100%; max-height: 25cqh; margin: 0; font-size: calc(var(--hasim-text-scale) * 1em); }
+    & .hasim-inactive > .hasim-inactive-resource:not(.named) { order: 1; }
+    & .hasim-devices { gap: 0 .3em; font-stretch: semi-condensed; }
+    & .hasim-device { margin-top: .4em; padding: 0 .2em; }
+    /* Three devices have room only for their titles, and a longer row of idle fence devices only for their icons. */
+    & .hasim-devices.three .hasim-icon { display: none; }
+    & .hasim-devices.many { flex-wrap: wrap; justify-content: center; }
+    & .hasim-devices.many > .fence .hasim-device-title:only-child { display: none; }
+  }
+
+  /* What a full card gives up, in the order of fit.ts. A resource that is \`named\` always keeps its name. */
+  & .bare .hasim-detail, & .bare .hasim-previous-node, & .bare.fencing > * > .hasim-node-state { display: none; }
+  & .plain {
+    & .hasim-fact.idle { display: none; }
+    & .hasim-resources, & .hasim-group, & .hasim-node-body { gap: .1em; }
+    & .hasim-resource.clone { margin: 0 .1em .1em 0; box-shadow: .1em .1em 0 0 var(--hasim-border); }
+    & .hasim-resource-role { padding: 0 .15em; }
+    & .hasim-restriction { padding: 0; }
+    & > .hasim-node-header { font-size: calc(max(var(--hasim-text-scale), .8) * 1em); font-stretch: semi-condensed; }
+    & > .hasim-node-body { font-size: calc(var(--hasim-text-scale) * 1em); }
+    & > .hasim-node-footer { font-size: calc(var(--hasim-text-scale) * var(--hasim-small-text)); }
+  }
+  & .ungrouped:not(.squared) .hasim-group-name:not(.named) { display: none; }
+  & .hasim-node .hasim-group-name.named { display: block; }
+  & .hasim-node .hasim-resource.square {
     width: 1em; height: 1em; padding: 0; border-radius: .2em; background: var(--hasim-ok);
     &:is(.pending, .stopped) { background: none; }
-    & > * { display: none; }
+    & > span { display: none; }
+  }
+  /* The resources scroll before the notes do. Links and names come first. */
+  & .overflowing {
+    & > .hasim-node-body, & > .hasim-node-footer, & > * > .hasim-resources { overflow: hidden auto; scrollbar-width: thin; padding-bottom: .15em; }
+    & > .hasim-node-body { flex-shrink: 100; min-height: 1.6em; }
+    & > * > .hasim-resources { min-height: 1.3em; }
+    & .hasim-restriction.linked, & .hasim-resource.named { order: -1; }
   }
 
   & :is([data-hasim-selection], [data-hasim-default-selection]) { cursor: pointer; }
@@ -594,7 +634,7 @@
   @keyframes hasim-pulse { to { opacity: .55; } }
   @keyframes hasim-flow { to { stroke-dashoffset: -16; } }
 }
-`,""]),i.d(e,{},{A:o})},131(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The panel that shows the Boards beside a notebook. */
+`,""]),i.d(e,{},{A:o})},133(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The panel that shows the Boards beside a notebook. */
 .hasim-dock { container: hasim-dock / inline-size; display: flex; flex-direction: column; overflow: hidden; background: var(--jp-layout-color1); border-left: 1px solid var(--jp-border-color2); }
 .hasim-dock-split { contain: strict; }
 .hasim-dock > :not(.hasim-dock-bar) { flex: 1 1 0; min-height: 0; }
@@ -616,7 +656,7 @@
 /* A stored figure is light. Invert its brightness in the dark theme, but keep its hues. */
 @media screen { [data-jp-theme-light="false"] :is(.hasim-result > img, .hasim-more-plots img) { filter: invert(.93) hue-rotate(180deg); } }
 .hasim-dock-placeholder { padding: 4px 0; color: var(--jp-ui-font-color2); font-size: var(--jp-ui-font-size1); }
-`,""]),i.d(e,{},{A:o})},129(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
+`,""]),i.d(e,{},{A:o})},131(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The playground's sliders for failure rates, with the expected downtime and its causes. */
 .hasim-downtime {
   --jp-widgets-inline-height: 24px;
   color: var(--hasim-text);
@@ -642,7 +682,7 @@
   & tr:has([aria-current="true"]) { background: var(--hasim-accent-surface); }
   & .hasim-downtime-notes .widget-html-content { margin-top: 4px; color: var(--hasim-muted); }
 }
-`,""]),i.d(e,{},{A:o})},119(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
+`,""]),i.d(e,{},{A:o})},121(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* Large mode, for a projector: the note, the cluster view, the plots and one row of buttons fill the window. */
 .hasim-large {
   --hasim-large-font-size: max(20px, min(3.5vh, 2.4vw));
   --hasim-min-font-size: max(20px, .79 * var(--hasim-large-font-size));
@@ -744,7 +784,8 @@
 .hasim-large .hasim-page:not(.hasim-page-terminal, .hasim-page-what_if) :not(svg, svg *) { font-size: var(--jp-widgets-font-size) !important; line-height: 1.45; }
 .hasim-large:has([data-hasim-playing="true"]) .hasim-log { visibility: hidden; }
 
-.hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; }
+.hasim-large .hasim-cluster-view { height: auto; gap: .8vh; flex: 1; min-width: 0; padding: 0; outline-offset: 3px; }
+.hasim-large .hasim-cluster-view:not(.tabbed) { outline: none; }
 .hasim-large .hasim-cluster-view .hasim-caption { height: 4.8em; font-size: var(--hasim-min-font-size); line-height: 1.2; }
 .hasim-large.hasim-bilingual .hasim-cluster-view .hasim-caption { height: 7.2em; }
 .hasim-large .hasim-cluster-view .hasim-log-line { font-size: 1em; }
@@ -754,7 +795,7 @@
 /* A shared disk is wide. It may take more lines beside the placement graph, and in Japanese, whose labels are wider. */
 .hasim-large .hasim-cluster-view .hasim-devices:has(> .disk) { gap: .3em; }
 .hasim-large:has(.hasim-shows-placement) .hasim-device.disk, .hasim-large .hasim-diagram:lang(ja) .hasim-device.disk { flex: initial !important; overflow-wrap: anywhere; }
-`,""]),i.d(e,{},{A:o})},133(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
+`,""]),i.d(e,{},{A:o})},135(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
   white-space: pre-wrap; word-break: normal; overflow-wrap: anywhere; }
@@ -819,7 +860,7 @@
 .hasim-skip { margin-left: 6px; padding: 0; border: 0; color: inherit; background: none; font: inherit; text-decoration: underline; cursor: pointer; }
 /* JupyterLab adds a blank screen below the last cell, into which the open card could be scrolled out of sight. */
 .hasim-lesson .jp-Notebook.jp-mod-scrollPastEnd > .jp-WindowedPanel-outer::after { min-height: 40%; }
-`,""]),i.d(e,{},{A:o})},127(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* A message about the page itself, with the buttons that act on it. */
+`,""]),i.d(e,{},{A:o})},129(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* A message about the page itself, with the buttons that act on it. */
 .hasim-notice { display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: 6px 10px; box-sizing: border-box; padding: 8px 12px;
   border-left: 4px solid var(--hasim-accent); color: var(--hasim-text); background: var(--hasim-accent-surface); font: 14px / 1.4 var(--jp-ui-font-family, sans-serif); }
 .hasim-notice > button { padding: 3px 12px; border: 1px solid var(--hasim-border); border-radius: 6px; color: inherit; background: var(--hasim-background); font: inherit; cursor: pointer; }
@@ -830,7 +871,7 @@
 .hasim-notice.hasim-backup-result { flex-wrap: nowrap; align-items: safe center; min-height: 72px; overflow-y: auto; }
 .hasim-backup-result > button { flex: none; }
 .hasim-notice:is(.hasim-updated, .hasim-other-copy) { min-height: 44px; overflow-y: auto; }
-`,""]),i.d(e,{},{A:o})},114(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
+`,""]),i.d(e,{},{A:o})},116(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* Generated by \`python -m scripts.frontend_types\`. Do not edit. */
 :root { --hasim-ok: #187d51; --hasim-error: #c4362f; --hasim-warning: #946600; --hasim-accent: #0072b2; --hasim-muted: #5b6770; --hasim-border: #9aa5ad; --hasim-text: #1a1a1a; --hasim-background: #ffffff; --hasim-surface: #f6f7f8; --hasim-divider: #c9ced3; --hasim-accent-surface: #eaf3fc; --hasim-error-surface: #fff2ef; --hasim-warning-surface: #fff0b3; --hasim-series-0: #0072b2; --hasim-series-1: #8338b8; --hasim-series-2: #007c89; --hasim-series-3: #a8327f; --hasim-series-4: #3d45b0; --hasim-series-5: #6e5a4b; --hasim-series-6: #44607a; --hasim-series-7: #6b5a8e; }
 [data-jp-theme-light="false"] { --hasim-ok: #4cc38a; --hasim-error: #ff7b72; --hasim-warning: #e3b341; --hasim-accent: #56b4e9; --hasim-muted: #a0abb4; --hasim-border: #66727b; --hasim-text: #e8eaed; --hasim-background: #212121; --hasim-surface: #2b2e31; --hasim-divider: #4a5259; --hasim-accent-surface: #1c3345; --hasim-error-surface: #422523; --hasim-warning-surface: #453a14; --hasim-series-0: #56b4e9; --hasim-series-1: #cf9bff; --hasim-series-2: #5fd0dc; --hasim-series-3: #f08fcb; --hasim-series-4: #9aa2ff; --hasim-series-5: #c2ae9f; --hasim-series-6: #9fbad1; --hasim-series-7: #bbaedb; }
 [data-hasim-node="online"] { --hasim-state-color: var(--hasim-ok); --hasim-state-line: solid; --hasim-state-hatch: none; }
@@ -863,7 +904,7 @@
 [data-hasim-service="none"] { --hasim-state-color: var(--hasim-muted); --hasim-state-line: dashed; --hasim-state-hatch: none; }
 [data-hasim-service="conflict"] { --hasim-state-color: var(--hasim-error); --hasim-state-line: solid; --hasim-state-hatch: repeating-linear-gradient(135deg, transparent 0 6px, color-mix(in srgb, var(--hasim-error) 14%, transparent) 6px 8px); }
 [data-hasim-service="down"] { --hasim-state-color: var(--hasim-error); --hasim-state-line: dashed; --hasim-state-hatch: repeating-linear-gradient(135deg, transparent 0 6px, color-mix(in srgb, var(--hasim-error) 14%, transparent) 6px 8px); }
-`,""]),i.d(e,{},{A:o})},118(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The placement graph and the timeline; see plot_panel.ts. */
+`,""]),i.d(e,{},{A:o})},120(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The placement graph and the timeline; see plot_panel.ts. */
 .hasim-plots { position: relative; display: flex; flex-direction: column; color: var(--hasim-text); }
 /* If the image is too wide, the reversed row starts scrolled to the newest end of the timeline. */
 .hasim-plot { display: flex; flex-direction: row-reverse; flex: 1 1 0; min-height: 0; overflow: auto; }
@@ -921,7 +962,7 @@
 /* Only the preview is dark. The saved files are meant for documents. */
 [data-jp-theme-light="false"] .hasim-more-plots img { filter: invert(.87) hue-rotate(180deg); }
 .hasim-more-plots img { display: block; max-width: none !important; } /* A wide plot scrolls, so that its text stays legible. */
-`,""]),i.d(e,{},{A:o})},124(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
+`,""]),i.d(e,{},{A:o})},126(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`.hasim-terminals { gap: 6px; margin: 0; container-type: inline-size; font-size: 12px; }
 .hasim-controls .hasim-terminals.widget-hbox { flex-wrap: nowrap; align-items: stretch; }
 /* A pane needs 52em for 80 columns. */
 @container (width < 105em) { .hasim-terminals > :nth-child(2) { display: none !important; } }
@@ -999,7 +1040,7 @@
   padding: 2px 4px; font-weight: 600; color: inherit; background: var(--hasim-accent-surface); overflow-wrap: anywhere;
 }
 .hasim-editor[data-mode="insert"] .hasim-editor-hint { color: inherit; }
-`,""]),i.d(e,{},{A:o})},123(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=(i.n(r))()(s());o.push([a.id,`/* The What if panel, which covers the diagram and the plots. */
+`,""]),i.d(e,{},{A:o})},125(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* The What if panel, which covers the diagram and the plots. */
 .hasim-controls.hasim-what-if-open > .hasim-pictures {
   & > .hasim-panels { grid-area: 1 / 1 / -1 / -1; }
   & > .hasim-plots-pane { display: none; } /* A hidden plot is not drawn. */
@@ -1069,5 +1110,5 @@
     & > .hasim-what-if-result { align-self: start; align-items: start; max-height: 100%; overflow-y: auto; }
   }
 }
-`,""]),i.d(e,{},{A:o})},111(a,e,i){var t=i(112),s=i.n(t),r=i(113),o=i.n(r),n=i(114),h=i(115),m=i(116),l=i(117),d=i(118),c=i(119),p=i(120),g=i(123),u=i(124),f=i(125),x=i(126),v=i(127),w=i(128),b=i(129),y=o()(s());y.i(n.A),y.i(h.A),y.i(m.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(w.A),y.i(b.A),y.push([a.id,`
-`,""]),i.d(e,{},{A:y})},113(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var h=this[n][0];null!=h&&(o[h]=!0)}for(var m=0;m<a.length;m++){var l=[].concat(a[m]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},121(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},112(a){a.exports=function(a){return a[1]}},134(a,e,i){var t=i(105),s=i.n(t),r=i(106),o=i.n(r),n=i(107),h=i.n(n),m=i(108),l=i.n(m),d=i(109),c=i.n(d),p=i(110),g=i.n(p),u=i(135),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},130(a,e,i){var t=i(105),s=i.n(t),r=i(106),o=i.n(r),n=i(107),h=i.n(n),m=i(108),l=i.n(m),d=i(109),c=i.n(d),p=i(110),g=i.n(p),u=i(131),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},132(a,e,i){var t=i(105),s=i.n(t),r=i(106),o=i.n(r),n=i(107),h=i.n(n),m=i(108),l=i.n(m),d=i(109),c=i.n(d),p=i(110),g=i.n(p),u=i(133),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},104(a,e,i){var t=i(105),s=i.n(t),r=i(106),o=i.n(r),n=i(107),h=i.n(n),m=i(108),l=i.n(m),d=i(109),c=i.n(d),p=i(110),g=i.n(p),u=i(111),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=h().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},105(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],h=t.base?n[0]+t.base:n[0],m=s[h]||0,l="".concat(h," ").concat(m);s[h]=m+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(c);else{var p=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(c,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var h=t(a,s),m=0;m<r.length;m++){var l=i(r[m]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=h}}},107(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},109(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},108(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},106(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},110(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},103(a,e,i){i.r(e),i(104),i(130),i(132),i(134)},122(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
+`,""]),i.d(e,{},{A:o})},113(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=i.n(r),n=i(116),m=i(117),h=i(118),l=i(119),d=i(120),c=i(121),p=i(122),g=i(125),u=i(126),f=i(127),x=i(128),v=i(129),w=i(130),b=i(131),y=o()(s());y.i(n.A),y.i(m.A),y.i(h.A),y.i(l.A),y.i(d.A),y.i(c.A),y.i(p.A),y.i(g.A),y.i(u.A),y.i(f.A),y.i(x.A),y.i(v.A),y.i(w.A),y.i(b.A),y.push([a.id,`
+`,""]),i.d(e,{},{A:y})},115(a){a.exports=function(a){var e=[];return e.toString=function(){return this.map(function(e){var i="",t=void 0!==e[5];return e[4]&&(i+="@supports (".concat(e[4],") {")),e[2]&&(i+="@media ".concat(e[2]," {")),t&&(i+="@layer".concat(e[5].length>0?" ".concat(e[5]):""," {")),i+=a(e),t&&(i+="}"),e[2]&&(i+="}"),e[4]&&(i+="}"),i}).join("")},e.i=function(a,i,t,s,r){"string"==typeof a&&(a=[[null,a,void 0]]);var o={};if(t)for(var n=0;n<this.length;n++){var m=this[n][0];null!=m&&(o[m]=!0)}for(var h=0;h<a.length;h++){var l=[].concat(a[h]);t&&o[l[0]]||(void 0!==r&&(void 0===l[5]||(l[1]="@layer".concat(l[5].length>0?" ".concat(l[5]):""," {").concat(l[1],"}")),l[5]=r),i&&(l[2]&&(l[1]="@media ".concat(l[2]," {").concat(l[1],"}")),l[2]=i),s&&(l[4]?(l[1]="@supports (".concat(l[4],") {").concat(l[1],"}"),l[4]=s):l[4]="".concat(s)),e.push(l))}},e}},123(a){a.exports=function(a,e){return(e||(e={}),a&&(a=String(a.__esModule?a.default:a),/^['"].*['"]$/.test(a)&&(a=a.slice(1,-1)),e.hash&&(a+=e.hash),/["'() \t\n]|(%20)/.test(a)||e.needQuotes))?'"'.concat(a.replace(/"/g,'\\"').replace(/\n/g,"\\n"),'"'):a}},114(a){a.exports=function(a){return a[1]}},136(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),m=i.n(n),h=i(110),l=i.n(h),d=i(111),c=i.n(d),p=i(112),g=i.n(p),u=i(137),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},132(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),m=i.n(n),h=i(110),l=i.n(h),d=i(111),c=i.n(d),p=i(112),g=i.n(p),u=i(133),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},134(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),m=i.n(n),h=i(110),l=i.n(h),d=i(111),c=i.n(d),p=i(112),g=i.n(p),u=i(135),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},106(a,e,i){var t=i(107),s=i.n(t),r=i(108),o=i.n(r),n=i(109),m=i.n(n),h=i(110),l=i.n(h),d=i(111),c=i.n(d),p=i(112),g=i.n(p),u=i(113),f={};f.styleTagTransform=g(),f.setAttributes=l(),f.insert=m().bind(null,"head"),f.domAPI=o(),f.insertStyleElement=c(),s()(u.A,f),u.A&&u.A.locals&&u.A.locals},107(a){var e=[];function i(a){for(var i=-1,t=0;t<e.length;t++)if(e[t].identifier===a){i=t;break}return i}function t(a,t){for(var s={},r=[],o=0;o<a.length;o++){var n=a[o],m=t.base?n[0]+t.base:n[0],h=s[m]||0,l="".concat(m," ").concat(h);s[m]=h+1;var d=i(l),c={css:n[1],media:n[2],sourceMap:n[3],supports:n[4],layer:n[5]};if(-1!==d)e[d].references++,e[d].updater(c);else{var p=function(a,e){var i=e.domAPI(e);return i.update(a),function(e){e?(e.css!==a.css||e.media!==a.media||e.sourceMap!==a.sourceMap||e.supports!==a.supports||e.layer!==a.layer)&&i.update(a=e):i.remove()}}(c,t);t.byIndex=o,e.splice(o,0,{identifier:l,updater:p,references:1})}r.push(l)}return r}a.exports=function(a,s){var r=t(a=a||[],s=s||{});return function(a){a=a||[];for(var o=0;o<r.length;o++){var n=i(r[o]);e[n].references--}for(var m=t(a,s),h=0;h<r.length;h++){var l=i(r[h]);0===e[l].references&&(e[l].updater(),e.splice(l,1))}r=m}}},109(a){var e={};a.exports=function(a,i){var t=function(a){if(void 0===e[a]){var i=document.querySelector(a);if(window.HTMLIFrameElement&&i instanceof window.HTMLIFrameElement)try{i=i.contentDocument.head}catch(a){i=null}e[a]=i}return e[a]}(a);if(!t)throw Error("Couldn't find a style target. This probably means that the value for the 'insert' parameter is invalid.");t.appendChild(i)}},111(a){a.exports=function(a){var e=document.createElement("style");return a.setAttributes(e,a.attributes),a.insert(e,a.options),e}},110(a,e,i){a.exports=function(a){var e=i.nc;e&&a.setAttribute("nonce",e)}},108(a){a.exports=function(a){if("u"<typeof document)return{update:function(){},remove:function(){}};var e=a.insertStyleElement(a);return{update:function(i){var t,s,r;t="",i.supports&&(t+="@supports (".concat(i.supports,") {")),i.media&&(t+="@media ".concat(i.media," {")),(s=void 0!==i.layer)&&(t+="@layer".concat(i.layer.length>0?" ".concat(i.layer):""," {")),t+=i.css,s&&(t+="}"),i.media&&(t+="}"),i.supports&&(t+="}"),(r=i.sourceMap)&&"u">typeof btoa&&(t+="\n/*# sourceMappingURL=data:application/json;base64,".concat(btoa(unescape(encodeURIComponent(JSON.stringify(r))))," */")),a.styleTagTransform(t,e,a.options)},remove:function(){var a;null===(a=e).parentNode||a.parentNode.removeChild(a)}}}},112(a){a.exports=function(a,e){if(e.styleSheet)e.styleSheet.cssText=a;else{for(;e.firstChild;)e.removeChild(e.firstChild);e.appendChild(document.createTextNode(a))}}},105(a,e,i){i.r(e),i(106),i(132),i(134),i(136)},124(a){a.exports="data:image/svg+xml,%3Csvg xmlns=%27http://www.w3.org/2000/svg%27 viewBox=%270 0 18 18%27%3E%3Cpath fill=%27%23fff%27 d=%27M5.2 6 9 9.8 12.8 6 14 7.2l-5 5-5-5z%27/%3E%3C/svg%3E"}}]);
