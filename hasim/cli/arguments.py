@@ -16,8 +16,9 @@ class CommandParser(argparse.ArgumentParser):
         formatter = argparse.RawDescriptionHelpFormatter
         super().__init__(prog, description=description, epilog=epilog, formatter_class=formatter, **options)
 
-    def _print_message(self, message: str, file: Any = None) -> None:
-        (file or sys.stderr).write(message)  # The base class ignores a closed pipe.
+    def print_help(self, file: Any = None) -> None:
+        """Write the help text, by default to the standard output."""
+        (file or sys.stdout).write(self.format_help())  # The base class ignores a closed pipe.
 
     def add_language_option(self, default: str | None = "en", default_help: str = "%(default)s") -> None:
         """Add ``--lang``."""

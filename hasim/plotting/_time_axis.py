@@ -93,7 +93,7 @@ class ChartUpdater(Artist):
         self.set(in_layout=False, gid="chart-updater")
         self._ax = ax
         self._draw_chart = draw_chart
-        self._style = {name: value for name, value in dict.items(mpl.rcParams) if name.startswith(("font.", "text."))}
+        self._style = {name: mpl.rcParams[name] for name in mpl.rcParams if name.startswith(("font.", "text."))}
         self._geometry, self._artists = self._get_geometry(), draw_chart()
 
     def _get_geometry(self) -> tuple[float, ...]:

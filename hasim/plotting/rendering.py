@@ -88,8 +88,7 @@ def _apply_style(palette: Palette) -> Iterator[None]:
             "axes.edgecolor": palette.border,
         }
         # Validating all defaults, as the style "default" does, would take a tenth of the time of a Board's plots.
-        changed = {key: value for key, value in dict.items(rcParamsDefault) if dict.get(rcParams, key) != value}
-        changed.pop("backend", None)
+        changed = {key: value for key, value in rcParamsDefault.items() if key != "backend" and rcParams[key] != value}
         with rc_context(changed | settings):
             yield
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 from itertools import pairwise
-from xml.etree import ElementTree
 
 import numpy as np
 import pytest
@@ -12,12 +11,10 @@ from matplotlib.colors import to_hex
 from matplotlib.transforms import Bbox
 
 from docs.generators.timeline import NOTES, draw_timeline
-from hasim import Cluster, Session
+from hasim import Cluster
 from hasim.plotting.overview import plot_recent
-from hasim.plotting.rendering import CSS_DPI, open_figure, render_moments
-from hasim.views.cluster_builder import build_cluster_view
-from hasim.views.palette import LIGHT, NODE_COLORS
-from hasim.views.timeline_series import Moment
+from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.views.palette import NODE_COLORS
 from tests.plotting.test_lesson_steps import iter_steps
 from tests.plotting.test_service_blocks import play_story
 from tests.plotting.test_time_plots import plot_board, read_labels
@@ -129,22 +126,6 @@ def test_history_has_a_color_for_each_node() -> None:
     ax = build_example(3, 6).plot.history(resource="web")
     colors = [to_hex(patch.get_facecolor()) for patch in ax.patches if patch.get_gid() == "placement:web"]
     assert colors == [NODE_COLORS[0]] * 3 + [NODE_COLORS[1]] * 3 + [NODE_COLORS[2]]
-
-
-@pytest.mark.slow
-def test_board_image_has_its_texts_without_the_undocumented_writer(monkeypatch: pytest.MonkeyPatch) -> None:
-    session = Session("tutorial")
-    session.kill("httpd")
-    moments = [Moment(session.world.time, build_cluster_view(session))]
-
-    def read_texts() -> list[str | None]:
-        svg, _, _ = render_moments(session, moments, (640, 245), LIGHT, lang="en")
-        return [text.text for text in ElementTree.fromstring(svg).iterfind(".//{*}text")]
-
-    texts = read_texts()
-    assert "1 of 3" in texts
-    monkeypatch.setattr("hasim.plotting._svg._can_write_elements", lambda _: False)
-    assert read_texts() == texts
 
 
 @pytest.mark.slow

@@ -5,6 +5,7 @@ import re
 import networkx as nx
 import pytest
 from matplotlib import rcParams, style
+from matplotlib.backends.backend_svg import RendererSVG
 from matplotlib.figure import Figure
 
 from hasim import Cluster, Session
@@ -38,6 +39,14 @@ def test_reused_figure_equals_one_that_has_an_artist_for_each_mark(monkeypatch: 
     monkeypatch.setattr("hasim.plotting.rendering._LAST_FIGURE", {})
     monkeypatch.setattr("hasim.plotting._svg.SvgFigure", Figure)
     assert render(640) == reused
+
+
+def test_unknown_output_of_matplotlib_is_an_error_and_not_an_empty_plot(monkeypatch: pytest.MonkeyPatch) -> None:
+    open_group = RendererSVG.open_group
+    monkeypatch.setattr(RendererSVG, "open_group", lambda self, name, gid=None: open_group(self, name, f"new-{gid}"))
+    monkeypatch.setattr("hasim.plotting.rendering._LAST_FIGURE", {})
+    with pytest.raises(RuntimeError, match="cannot read the SVG output of matplotlib"):
+        render_moments(Cluster(2), (), (640, 250), LIGHT, lang="en")
 
 
 def test_style_of_the_user_is_ignored_and_kept(monkeypatch: pytest.MonkeyPatch) -> None:
