@@ -1,13 +1,9 @@
 """``hasim grade``: grade the notebooks and session files of a class."""
 
-import csv
 import os
 import sys
 from argparse import ArgumentTypeError, Namespace
-from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
-from io import StringIO
 from pathlib import Path
 from typing import NamedTuple
 
@@ -26,8 +22,8 @@ from hasim.cli.grade_outputs import (
     Replacement,
     list_backups,
     plan_feedback,
+    plan_gradebook,
     plan_report,
-    plan_table,
     write_outputs,
 )
 from hasim.cli.grade_upload import Upload, check_upload_options
@@ -46,12 +42,11 @@ from hasim.course.grading.gradebook import (
     list_warnings,
     summarize_learning_gain,
 )
-from hasim.course.grading.gradebook_edits import review_gradebook
-from hasim.course.grading.records import Record, read_record
+from hasim.course.grading.records import read_record
 from hasim.course.grading.report import ClassReport
 from hasim.course.grading.roster import Roster, read_roster
 from hasim.course.grading.runner import grade_class
-from hasim.course.grading.scores import Scores, add_aliases, add_former_names, build_scores
+from hasim.course.grading.scores import add_aliases, add_former_names, build_scores
 from hasim.course.grading.submissions import ClassSubmissions, find_submissions
 from hasim.course.grading.submitted_files import get_file_kind
 from hasim.course.grading.workers import TIMEOUT_FACTOR
@@ -149,9 +144,8 @@ def run(args: Namespace) -> ExitStatus:
         print(summary, file=sys.stderr)
     scores = [build_scores(learner, ids, report.max_points) for learner, ids in zip(learners, found.ids, strict=True)]
     scores = add_former_names(scores, earlier)
-    gradebook = _plan_gradebook(
-        paths.gradebook, format_gradebook(learners, report.max_points, args.lang), scores, args.lang
-    )
+    text = format_gradebook(learners, report.max_points, args.lang)
+    gradebook = plan_gradebook(paths.gradebook, text, scores, paths.report, args.lang)
     others = []
     upload = Upload(args, roster, options, paths.upload) if roster else None
     if upload:
@@ -248,11 +242,6 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
     if errors:
         return ExitStatus.INVALID_DATA
     return ExitStatus.INCONCLUSIVE if warnings or found.unowned or found.possible_groups else ExitStatus.OK
-
-
-def _plan_gradebook(path: str, text: str, scores: Sequence[Scores], lang: str) -> Output:
-    record = Record(scores, list(csv.reader(StringIO(text.removeprefix(BOM)))))
-    return plan_table(path, text, record, partial(review_gradebook, new=record, lang=lang), lang)
 
 
 def _render_pages(

@@ -1,5 +1,6 @@
 """The part of ``hasim grade`` that replaces the files of an earlier run only if that loses nothing."""
 
+import csv
 import os
 import shutil
 import stat
@@ -9,10 +10,14 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from glob import escape, glob
+from io import StringIO
+from itertools import islice
 from pathlib import Path
 
 from hasim.cli.console import CommandError, ExitStatus, escape_control_characters, report_write_errors
 from hasim.course.grading.feedback_pages import format_page_mark, name_pages
+from hasim.course.grading.gradebook import BOM
+from hasim.course.grading.gradebook_edits import review_gradebook
 from hasim.course.grading.records import SEAL_START, Record, Review, get_record_path, read_record, read_seal, seal_page
 from hasim.course.grading.roster_columns import Row
 from hasim.course.grading.saved_tables import read_saved_table
@@ -57,9 +62,16 @@ def plan_table(
     return Output(path, text, found or Review(), record)
 
 
+def plan_gradebook(path: str, text: str, scores: Sequence[Scores], report_path: str, lang: str) -> Output:
+    """Return the output for the gradebook."""
+    record = Record(scores, list(csv.reader(StringIO(text.removeprefix(BOM)))))
+    report = (_read_file(report_path) or b"").decode(errors="replace")
+    return plan_table(path, text, record, partial(review_gradebook, new=record, report=report, lang=lang), lang)
+
+
 def plan_report(path: str, page: str, scores: Sequence[Scores], lang: str) -> Output:
     """Return the output for the class report."""
-    return Output(path, seal_page(page, _hide_former_names(scores)), _review_page(path, page, _REPORT_MARK, lang))
+    return Output(path, seal_page(page, _hide_details(scores)), _review_page(path, page, _REPORT_MARK, lang))
 
 
 def plan_feedback(
@@ -76,7 +88,7 @@ def plan_feedback(
         if learner.points or not (is_shared and os.path.exists(path)):
             page = f"{html}\n{format_page_mark(name)}"
             review = _review_page(path, page, _encode_mark(name), lang)
-            outputs.append(Output(path, seal_page(page, _hide_former_names([learner])), review, folder=folder))
+            outputs.append(Output(path, seal_page(page, _hide_details([learner])), review, folder=folder))
     return outputs if is_shared else _plan_removals(folder, names, lang) + outputs
 
 
@@ -92,8 +104,9 @@ def _encode_mark(name: str) -> bytes:
     return format_page_mark(name).strip().encode(errors="replace")
 
 
-def _hide_former_names(scores: Iterable[Scores]) -> list[Scores]:
-    return [replace(learner, former_names=()) for learner in scores]
+def _hide_details(scores: Iterable[Scores]) -> list[Scores]:
+    """Return the scores for a page, which others may get. One ID is enough to follow a learner."""
+    return [replace(learner, ids=dict(islice(learner.ids.items(), 1)), former_names=()) for learner in scores]
 
 
 def _review_page(path: str, page: str, mark: bytes, lang: str) -> Review:

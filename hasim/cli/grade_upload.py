@@ -13,7 +13,7 @@ from hasim.course.grading.gradebook import is_in_total, sum_points
 from hasim.course.grading.records import Record, Review
 from hasim.course.grading.roster import Roster
 from hasim.course.grading.roster_columns import Row
-from hasim.course.grading.saved_tables import format_cells
+from hasim.course.grading.saved_tables import compare_rows, format_cells
 from hasim.course.grading.scores import Scores, match_learners
 from hasim.course.grading.upload import (
     NoUploadError,
@@ -25,8 +25,6 @@ from hasim.course.grading.upload import (
     has_unknown_dates,
     infer_written_rows,
     list_assignments,
-    list_deleted_rows,
-    list_edited_rows,
     list_rows,
     match_assignments,
 )
@@ -118,8 +116,9 @@ class Upload:
         if not written:
             return None
         lang = self._options.lang
-        added = list_edited_rows(saved, written, self._table)
-        deleted = [] if added else [row for row in list_deleted_rows(saved, written) if self._is_sent(row)]
+        changed, deleted = compare_rows(saved, written)
+        added, _ = compare_rows(changed, self._table)
+        deleted = [] if changed else list(filter(self._is_sent, deleted))
         edits = [translate("regrade.row", lang, row=format_cells(row)) for row in added]
         edits += [translate("regrade.deleted", lang, row=format_cells(row)) for row in deleted]
         self._repeated_count = sum(map(self._is_sent, written))

@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache
+from html import unescape
 from statistics import mode
 
 from hasim.course.grading.file_names import split_words
@@ -21,15 +22,17 @@ _MISCONCEPTIONS, _SAME, _REMARKS = "grade.misconceptions", "grade.same", "grade.
 _TEXTS = (_MISCONCEPTIONS, _SAME, _REMARKS)
 _TASK = re.compile(r"[^\s/]+/[^\s/]+")
 _SHORTENED_REMARK = re.compile(r"[^;]{100,}…(; |\Z)")
+_REPORTED_TOTAL = re.compile(r'<th scope="row">([^<]*)</th>\s*<td class="progress">.*\s*<td><b>([^<]*)</b>')
 _REMARK_KEYS = ("grade.", "course.progress", "explanation.more")
 Cells = Mapping[str, str]
 """A learner's cells by column, whose key is the same in every language."""
 
 
-def review_gradebook(saved: Sequence[Row], record: Record | None, new: Record, lang: str) -> Review | None:
+def review_gradebook(saved: Sequence[Row], record: Record | None, new: Record, report: str, lang: str) -> Review | None:
     """Compare the `saved` rows with their `record` and with the `new` gradebook. Return None if they are no gradebook.
 
     What the new gradebook also has is not lost, and neither is a row or column that the instructor has deleted.
+    Without a record, the totals in the earlier class `report` show which ones hasim wrote.
     """
     start = next((number for number, row in enumerate(saved) if _NAME in _list_keys(row)), None)
     if start is None:
@@ -37,7 +40,10 @@ def review_gradebook(saved: Sequence[Row], record: Record | None, new: Record, l
     heading, *body = saved[start:]
     keys = _list_keys(heading)
     rows = [dict(zip(keys, row, strict=True)) for row in body]
-    written = record if record and len(record.rows) == len(record.scores) + 1 else _infer_record(keys, rows, new)
+    if record and len(record.rows) == len(record.scores) + 1:
+        written = record
+    else:
+        written = _infer_record(keys, rows, new, _read_totals(report))
     old_rows, new_rows = _list_cells(written), _list_cells(new)
     matches = match_learners(written.scores, new.scores)
     edits = [translate("regrade.row", lang, row=format_cells(row)) for row in saved[:start]]
@@ -109,7 +115,14 @@ def _read_scores(row: Cells, written: Scores) -> Scores:
     return replace(written, points=points, total=parse_number(row[_TOTAL]) if _TOTAL in row else written.total)
 
 
-def _infer_record(keys: Sequence[str], rows: Sequence[Cells], new: Record) -> Record:
+def _read_totals(report: str) -> dict[str, float | None]:
+    """Return the totals in a class report, by name."""
+    return {normalize_cell(unescape(name)): parse_number(total) for name, total in _REPORTED_TOTAL.findall(report)}
+
+
+def _infer_record(
+    keys: Sequence[str], rows: Sequence[Cells], new: Record, totals: Mapping[str, float | None]
+) -> Record:
     """Return those cells of a gradebook without a record that hasim can have written."""
     tasks = [key for key in keys[: keys.index(_TOTAL) if _TOTAL in keys else 0] if _TASK.fullmatch(key)]
     rows = [row for row in rows if row[_NAME].strip() and parse_number(row.get(_MAXIMUM, "")) is not None]
@@ -118,6 +131,7 @@ def _infer_record(keys: Sequence[str], rows: Sequence[Cells], new: Record) -> Re
     scores = []
     for row in rows:
         learner = _infer_scores(row, tasks, maximum)
+        learner = replace(learner, total=totals.get(normalize_cell(learner.name), learner.total))
         numbers = (*map(learner.points.get, tasks), learner.total, maximum)
         texts = [row[key] if _is_own_text(key, row[key], tasks) else "" for key in _TEXTS if key in row]
         table.append([row[_NAME], *("" if number is None else f"{number:g}" for number in numbers), *texts])

@@ -1,7 +1,7 @@
 """Compare a table that a spreadsheet may have saved again with the one that hasim has written."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from math import isclose
 from unicodedata import normalize
@@ -61,6 +61,20 @@ def is_same_cell(saved: str, written: str) -> bool:
 def is_same_row(saved: Row, written: Row) -> bool:
     """Return whether all cells of a row are unchanged."""
     return all(map(is_same_cell, *fill_rows([saved, written]), strict=True))
+
+
+def compare_rows(saved: Sequence[Row], written: Sequence[Row]) -> tuple[list[Row], list[Row]]:
+    """Return the rows that are only in the saved table, and those that are only in the written one."""
+    common = set(map(_normalize_row, saved)).intersection(map(_normalize_row, written))
+    added, deleted = ([row for row in table if _normalize_row(row) not in common] for table in (saved, written))
+    return (
+        [row for row in added if not any(is_same_row(row, own) for own in deleted)],
+        [own for own in deleted if not any(is_same_row(row, own) for row in added)],
+    )
+
+
+def _normalize_row(row: Row) -> str:
+    return "\n".join(map(normalize_cell, row)).rstrip()
 
 
 def format_cells(row: Row) -> str:

@@ -182,17 +182,6 @@ def format_upload(table: Iterable[Row]) -> str:
     return out.getvalue()
 
 
-def list_edited_rows(saved: Sequence[Row], written: Sequence[Row], new: Sequence[Row]) -> list[Row]:
-    """List the saved rows that are neither those that hasim has `written` nor among the `new` ones."""
-    known = [*written, *new]
-    return [row for row in saved if row not in known and not any(is_same_row(row, own) for own in known)]
-
-
-def list_deleted_rows(saved: Sequence[Row], written: Sequence[Row]) -> list[Row]:
-    """List the rows that hasim has `written` and that are no longer among the `saved` ones."""
-    return [own for own in written if own not in saved and not any(is_same_row(row, own) for row in saved)]
-
-
 def infer_written_rows(
     saved: Sequence[Row], roster: Roster, rows: Iterable[UploadRow], layout: UploadLayout
 ) -> list[Row]:

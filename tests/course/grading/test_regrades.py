@@ -80,6 +80,7 @@ def set_cells(row: int, **cells: str) -> Callable[[Table], Table]:
         (set_cells(1, total="10"), 'Lee, Ann: the entry "10" in the column "total"'),
         (set_cells(1, total=""), 'Lee, Ann: the entry "" in the column "total"'),
         (set_cells(1, task="60", total="60"), "Lee, Ann: total 60 -> 50"),
+        (set_cells(2, task="0", total="0"), 'Kim, Bo: the entry "0" in the column "total"'),
         (set_cells(3, total="EX"), "EX"),
         (set_cells(3, total="0"), "Diaz, Cy"),
         (set_cells(3, remarks="no hand-in found; was ill"), "was ill"),
@@ -100,10 +101,16 @@ def test_what_was_typed_is_not_lost(edit: Callable[[Table], Table], message: str
     check_loss(message)
 
 
-def test_a_penalty_is_not_undone() -> None:
+def test_a_lone_gradebook_without_a_record_is_checked_and_kept() -> None:
     grade()
-    write_csv("grades.csv", set_cells(2, task="0", total="0")(read_csv("grades.csv")))
-    check_loss('Kim, Bo: the entry "0"')
+    forget_records()
+    Path("grades.html").unlink()
+    write_csv("grades.csv", set_cells(2, total="0")(read_csv("grades.csv")))
+    assert grade()[0] == 73
+    write_csv("grades.csv", set_cells(2, task="0")(read_csv("grades.csv")))
+    penalty = Path("grades.csv").read_bytes()
+    assert "1 total changed: Kim, Bo (0/120 -> 100/120)" in grade()[1]
+    assert Path("grades.backup-1.csv").read_bytes() == penalty
 
 
 def test_an_entry_that_hasim_now_agrees_with_is_no_loss() -> None:
