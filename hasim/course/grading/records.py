@@ -5,6 +5,7 @@ A page has its record in its last line. A spreadsheet would drop or show it, so 
 
 import json
 import os
+from base64 import b64decode, b64encode
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from hashlib import sha256
@@ -27,8 +28,8 @@ class Record:
     digest: str = ""
 
     def format(self) -> str:
-        """Return the record as JSON that cannot end an HTML comment."""
-        return json.dumps(asdict(self)).replace("<", "\\u003c").replace(">", "\\u003e")
+        """Return the record as JSON."""
+        return json.dumps(asdict(self))
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,13 +61,17 @@ def read_record(path: str) -> Record | None:
 def seal_page(page: str, scores: Sequence[Scores]) -> str:
     """Return a page with its record."""
     record = Record(scores, digest=_hash_page(page.encode(errors="backslashreplace")))
-    return f"{page}{SEAL_START.decode()}{record.format()}{_SEAL_END.decode()}\n"
+    seal = SEAL_START + b64encode(record.format().encode()) + _SEAL_END  # A name could otherwise end the comment.
+    return f"{page}{seal.decode()}\n"
 
 
 def read_seal(content: bytes) -> Record | None:
     """Return the record of a page, or None if it has none or has been changed since."""
     page, _, seal = content.rpartition(SEAL_START)
-    record = _parse_record(seal.strip().removesuffix(_SEAL_END))
+    try:
+        record = _parse_record(b64decode(seal.strip().removesuffix(_SEAL_END), validate=True))
+    except ValueError:
+        return None
     return record if record and record.digest == _hash_page(page) else None
 
 
