@@ -96,7 +96,7 @@ class TableEditor:
         if number not in [str(part.number) for part in self.table.partitions]:
             raise CommandUsageError(f"{self.program}: Partition {number} does not exist.")
         parts = (
-            replace(part, lvm=lvm) if str(part.number) == number else part
+            replace(part, lvm=bool(lvm)) if str(part.number) == number else part
             for part in self.table.partitions
             if str(part.number) != number or lvm is not None
         )
