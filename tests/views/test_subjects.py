@@ -80,3 +80,17 @@ def test_comparison_is_about_the_primary_and_names_where_it_is_blocked():
     comparison = cluster.what_if(on_fail="block")
     assert comparison.outcomes[1].startswith(f"database_of_orders is blocked on {node},")
     assert comparison.explanation.startswith("With the change, database_of_orders ")
+
+
+def test_comparison_tells_the_difference_of_another_service_second():
+    first, second, third = NODES
+    cluster = Cluster.from_config(
+        f"{START}primitive app {DUMMY}\nprimitive rival {DUMMY} meta resource-stickiness=10\n"
+        f"location home app 50: {first}\nlocation spare app 20: {second}\nlocation own rival 5: {second}\n"
+        "colocation apart -inf: rival app"
+    )
+    cluster.kill("app")
+    cluster.move("app", third)
+    comparison = cluster.what_if(migration_threshold=1)
+    assert comparison.resource == "app"
+    assert comparison.explanation.startswith(f"app ends up the same. With the change, rival ends up on {first} instead")
