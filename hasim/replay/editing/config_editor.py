@@ -44,6 +44,7 @@ from hasim.simulator.stack.faults.kill_commands import build_kill_command, can_k
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.tools.equivalents import CommandLanguage, generate_commands
 from hasim.simulator.tools.equivalents.verbs import CRM, LOW
+from hasim.simulator.tools.pacemaker.verify_resources import check_resources
 
 _TARGET_ROLE = SettingSpec("target_role", "meta", "target-role")
 
@@ -165,7 +166,8 @@ class ConfigEditor:
         node = require_admin_node(session.world, session.lang)
         wanted_tools = self._call.get("tools") or session.replay.tools or CRM
         tools = choose_installed_tools(session.world, node, wanted_tools)
-        if tools == CRM and read_property(cib, "fencing") and not has_fence_device(cib):
+        lacks_device = read_property(cib, "fencing") and not has_fence_device(cib)
+        if tools == CRM and (lacks_device or any(check_resources(cib, session.world.dialect))):
             tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
         language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)
         for command in generate_commands(self.cib, cib, language, session.world.dialect):

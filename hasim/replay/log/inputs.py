@@ -329,8 +329,8 @@ def parse_session_file(text: str) -> tuple[dict[str, Any], list[tuple[int, Any]]
             f"the session file has format {header['hasim']!r}, but this version of hasim reads format {FORMAT_VERSION}"
         )
     # A link has only the last checksum, and a file that was written by hand has none.
-    checksums = [data.get(CHECKSUM_KEY) for _, data in rows[1:] if isinstance(data, dict)]
-    checksums = [checksum for checksum in checksums if checksum and isinstance(checksum, str)]
+    values = (data.get(CHECKSUM_KEY) for _, data in rows[1:] if isinstance(data, dict))
+    checksums = [checksum for checksum in values if checksum and isinstance(checksum, str)]
     if checksums:
         header = set_simulator(header, is_first_edition=is_from_first_simulator(checksums[-1]))
     return header, rows[1:]

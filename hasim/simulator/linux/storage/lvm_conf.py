@@ -112,7 +112,7 @@ def _parse_value(tokens: Iterator[re.Match[str]]) -> str:
     token = next(tokens)
     if token[0] != "[":
         return _parse_word(token)
-    items = []
+    items: list[str] = []
     while (token := next(tokens))[0] != "]":
         if token[0] != "," or not items:
             items.append(f'"{_parse_word(token)}"')

@@ -13,9 +13,9 @@ from hasim.core.roles import Role
 from hasim.core.scheduler import Decision
 from hasim.core.scheduler.actions.recurring import NEVER_RECURRING
 from hasim.core.scheduler.configured_operations import read_op_options
+from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.unpack.resources import UNIQUE_CLONE_CLASSES
 from hasim.core.scheduler.working_set import WorkingSet
-from hasim.simulator.tools.common.working_set import unpack_working_set
 from hasim.simulator.tools.pacemaker.verify_meta_attributes import Issue, get_defaults, get_pairs
 
 _ONE_PER_NODE = "for {id} because anonymous clones support only one instance per node"
@@ -28,7 +28,7 @@ _IGNORED_NODE_MAX = {
 
 def check_resources(cib: Cib, dialect: Dialect) -> Iterator[Issue]:
     """Check the resources of a schema-valid configuration."""
-    cluster = unpack_working_set(cib.with_section(Element("status")), 0, dialect)
+    cluster = unpack_cluster(cib.with_section(Element("status")), now=0)
     for element in cib.resources.all("clone", "master"):
         yield from _check_clone(cluster, element, dialect)
     for top in cluster.resources:
@@ -71,12 +71,7 @@ def _check_meta(resource: Resource, dialect: Dialect) -> Iterator[Issue]:
     if meta.get("requires") == "unfencing" and not resource.cluster.options.fencing_enabled:
         text = f'Resetting "requires" for {resource.id} to "quorum" because fencing is disabled'
         yield "unpack_requires", "warning", text
-    if dialect.uses_legacy_messages:
-        return
-    if meta.get("restart-type") == "restart":
-        text = "Support for restart-type is deprecated and will be removed in a future release"
-        yield "pe__unpack_resource", "warning", text
-    if (parse_integer(meta.get("migration-threshold")) or 0) < 0:
+    if (parse_integer(meta.get("migration-threshold")) or 0) < 0 and not dialect.uses_legacy_messages:
         yield "pe__unpack_resource", "warning", "migration-threshold must be non-negative, using 1 instead"
 
 

@@ -59,3 +59,13 @@ def test_only_3_0_makes_a_clone_unique_by_itself(dialect, count):
     assert session.run("node1", "crm_resource --locate -r c").stdout.count("is running") == count
     assert ("clone-node-max=2 is ignored" in str(session.why("a"))) == (count == 2)
     assert (session.run("node1", "crm_verify -L").exit == 78) == (count == 2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mistake", ["meta target-role=Promoted", "\nclone c a meta clone-node-max=2"])
+def test_methods_change_a_cluster_that_crm_refuses_to_commit(mistake):
+    session = create(f"{DUMMY} op monitor interval=10 {mistake}")
+    assert session.run("node1", "crm configure primitive b ocf:pacemaker:Dummy").exit == 1
+    session.add_resource("b")
+    session.kill("b")
+    assert session.what_if(migration_threshold=1).alternative.running()["b"] != session.running()["b"]
