@@ -1,4 +1,4 @@
-"""Measure the CPU time of opening each incident and of checking it, before and after the repair.
+"""Measure the CPU time of opening each incident and of checking it, before, during, and after the repair.
 
 python benchmarks/incidents.py [SEED]
 
@@ -14,7 +14,7 @@ import pandas as pd
 
 from hasim.course import list_incidents, load_incident
 
-LIMITS_SECONDS = pd.Series({"open": 1.0, "check broken": 2.0, "check repaired": 2.0})
+LIMITS_SECONDS = pd.Series({"open": 1.0, "check broken": 2.0, "check begun": 2.0, "check repaired": 2.0})
 
 
 def measure_incident(name: str, seed: int) -> list[float]:
@@ -25,10 +25,18 @@ def measure_incident(name: str, seed: int) -> list[float]:
     opened = time.process_time()
     assert not incident.check()
     checked = time.process_time()
+    half = load_incident(name, seed)
+    commands = [data for data in half.exercise.list_solution() if "run" in data]
+    for data in commands[: len(commands) // 2]:
+        half.session.apply(data)
+        half.session.settle()
+    begun = time.process_time()
+    half.check()
+    half_seconds = time.process_time() - begun
     incident.solve()
     solved = time.process_time()
     assert incident.check()
-    return [opened - start, checked - opened, time.process_time() - solved]
+    return [opened - start, checked - opened, half_seconds, time.process_time() - solved]
 
 
 def main(seed: int = 0) -> int:

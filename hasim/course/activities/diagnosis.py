@@ -13,12 +13,21 @@ from dataclasses import replace
 from difflib import get_close_matches
 from functools import cached_property
 from itertools import chain, combinations, islice
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from hasim.core.cib import Dialect
 from hasim.core.cib.secrets import mask_text
-from hasim.core.resource import Primitive, Resource
+from hasim.core.resource import Primitive
 from hasim.core.scheduler.resource_attributes import get_parameters
+from hasim.course.activities.clues import (
+    SHOW_STATUS,
+    Clue,
+    FindingReader,
+    get_config_command,
+    index_resources,
+    is_fence_device,
+)
+from hasim.course.activities.loose_ends import list_unloaded_firewalls
 from hasim.course.exercise import Inputs
 from hasim.course.goals.changes import NormalizedElement, normalize_element
 from hasim.course.goals.queries import list_inputs
@@ -30,16 +39,14 @@ from hasim.explain.cause import Cause, list_cause_changes
 from hasim.explain.explanation import Explanation, select_statements
 from hasim.explain.live.changing_commands import find_change
 from hasim.explain.runtime_facts import is_running
-from hasim.explain.statement import ACTUAL_STATE, AGENT_ERROR, HIDDEN_CAUSE, MISTAKE, Statement
-from hasim.i18n import format_list, join_sentences, split_sentences, translate
-from hasim.replay.log.admin_node import read_resources
+from hasim.explain.statement import AGENT_ERROR, MISTAKE, Statement
+from hasim.i18n import format_list, translate
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import find_last_group
-from hasim.replay.sandbox import Sandbox, simulate
+from hasim.replay.sandbox import simulate
 from hasim.replay.scenarios.site_network import VIRTUAL_ADDRESS
 from hasim.session import Session, SessionError
-from hasim.simulator.linux.network.firewall import read_permanent_settings
-from hasim.simulator.stack.status.cluster_status import find_running, get_current_cib, read_fail_counts
+from hasim.simulator.stack.status.cluster_status import get_current_cib, read_fail_counts
 from hasim.simulator.stack.status.viewpoint import find_viewpoint
 from hasim.simulator.stack.world import World
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
@@ -56,40 +63,12 @@ _MEMBERSHIP_KEYS: Final = {"node", "quorum", "one-cluster"} | _SERVICE_KEYS | _F
 _PLACEMENT_KEYS: Final = {"location", "after", "failover"}
 
 _FENCING_FAULTS: Final = ("unprotected.", "hidden_cause.wrong-victim", "hidden_cause.no-plug")
-_PAST_EVENT_KEYS: Final = ("hidden_cause.not-cleaned", "hidden_cause.loop")
-"""The statements about past failures and fencings, which many tasks ask for."""
-_LOGIN_PARAMETERS: Final = ("username", "login", "password", "passwd")
 _TAKEN_ADDRESS: Final = "check.error.node-address"
 _PACEMAKER: Final = "pacemaker.service"
 _START_COMMAND: Final = "systemctl start corosync pacemaker"
 _START_PATTERN: Final = r"start (corosync|pacemaker)|cluster (re)?start"
 _CLEANUP_PATTERN: Final = r"cleanup|refresh"
-_SHOW_STATUS: Final = "crm_mon -1rf"
-_STATUS_CAUSES: Final = (
-    categories.CANNOT_START | categories.STANDBY | categories.UNMANAGED | {"failures", "target-role"}
-)
-"""The causes that `_SHOW_STATUS` prints. For others, it shows only that a resource is stopped."""
 _NAME: Final = re.compile(r"[\w/.-]+")
-
-
-class Clue(NamedTuple):
-    """A cause, and the command that shows it. `key` identifies the cause in different states of a cluster."""
-
-    key: object
-    text: str
-    command: str = ""
-    node: str = ""
-    is_proven: bool = False
-    """Whether correcting the cause has solved the task on a copy."""
-    is_symptom: bool = False
-    """Whether it is only Pacemaker's view of a node that is missing for another reason."""
-
-    def describe(self, lang: str) -> str:
-        """Return the cause, followed by where to see it."""
-        if not self.command:
-            return self.text
-        key = "clue.evidence.node" if self.node else "clue.evidence"
-        return join_sentences([self.text, translate(key, lang, command=self.command, node=self.node)], lang)
 
 
 class AttemptDiagnoser:
@@ -137,7 +116,8 @@ class AttemptDiagnoser:
         self._lang = lang
         self._goal_words = set(list_words(condition))
         self._goal_addresses = list(_iter_service_addresses(condition))
-        self._show_config = "pcs config" if tools == "pcs" else "crm configure show"
+        self._show_config = get_config_command(tools)
+        self._tools = tools
         self._cleanup = f"{tools} resource cleanup"
         self._sample_commands = [(data["at"], data["run"]) for data in solution if "run" in data]
         machines = session.world.machines
@@ -168,7 +148,7 @@ class AttemptDiagnoser:
             for data in self._solution:
                 if not is_wait(data):
                     sample = simulate(sample, data)
-                    if clue.key in self._list_clue_keys(sample):
+                    if clue.key in self._reader.list_keys(sample):
                         return True
         return False
 
@@ -187,7 +167,7 @@ class AttemptDiagnoser:
         if trial and "can_be_fenced" in self._goal_words:  # The test may have to turn fencing on first.
             for clue in self._find_new_clues(simulate(self._session, *trial, settle=False)):
                 # The status of the learner's cluster does not show what happened on the copy.
-                yield clue._replace(command="") if clue.command == _SHOW_STATUS else clue
+                yield clue._replace(command="") if clue.command == SHOW_STATUS else clue
         elif any("fault" in data for data in trial):
             yield from self._find_join_obstacle("clue.after_test", simulate(self._session, *trial, settle=False))
         yield from self._iter_wrong_targets()
@@ -223,13 +203,13 @@ class AttemptDiagnoser:
         if not findings:
             return
         # What exists at the start of the task or after the sample solution is not the learner's mistake.
-        known = self._list_clue_keys(self._rewind(0))
+        known = self._reader.list_keys(self._rewind(0))
         if self._solved:
-            known += self._list_clue_keys(self._solved)
+            known += self._reader.list_keys(self._solved)
         for finding in findings:
             own = self._omit_shared_faults(finding)
             if own is not None:
-                yield from (clue for clue in self._list_clues(own, session.world) if clue.key not in known)
+                yield from (clue for clue in self._reader.list_clues(own, session.world) if clue.key not in known)
 
     def _find_join_obstacle(self, key: str, copy: Session) -> Iterator[Clue]:
         """Yield, in the message `key`, what keeps a node out of the cluster on a copy, but not yet in the attempt."""
@@ -257,7 +237,7 @@ class AttemptDiagnoser:
             undoing = [{"at": viewpoint.node, "run": change.crm} for change in list_cause_changes([cause])[:1]]
             if undoing and self._would_advance(undoing):
                 text = translate("clue.requested", self._lang, clause=cause.describe(self._lang))
-                yield Clue(text, text, _SHOW_STATUS)
+                yield Clue(text, text, SHOW_STATUS)
 
     def _omit_shared_faults(self, finding: Explanation) -> Explanation | None:
         """Remove from a finding what the sample solution has too, although no diagnosis of it says so.
@@ -267,7 +247,7 @@ class AttemptDiagnoser:
         if self._solved is None or not finding.primitive:
             return finding
         worlds = self._session.replay.initial_world, self._solved.world
-        is_part_of_task = any(finding.primitive in _index_resources(world) for world in worlds)
+        is_part_of_task = any(finding.primitive in index_resources(world) for world in worlds)
         if finding.situation == "stopped" and is_part_of_task and not is_running(self._solved.world, finding.primitive):
             return None
         # If the learner has chosen the name, the solution can have the same failure under another one.
@@ -297,9 +277,9 @@ class AttemptDiagnoser:
         causes = (cause for finding in self._solved_findings for cause in finding.causes)
         return [cause for cause in causes if cause.key in categories.REQUESTED]
 
-    def _list_clue_keys(self, session: Session) -> list[object]:
-        findings = session.diagnose(lang=self._lang)
-        return [clue.key for finding in findings for clue in self._list_clues(finding, session.world)]
+    @cached_property
+    def _reader(self) -> FindingReader:
+        return FindingReader(self._lang, self._tools, self._required_causes)
 
     def _can_explain(self, finding: Explanation) -> bool:
         """Return whether a finding is about something that the goal tests.
@@ -320,7 +300,7 @@ class AttemptDiagnoser:
             return self._goal_mentions(*_PLACEMENT_KEYS)
         if finding.subject in self._session.nodes:
             return not finding.is_requested and self._goal_mentions(*_MEMBERSHIP_KEYS)
-        if _is_fence_device(self._session.world, finding.primitive):
+        if is_fence_device(self._session.world, finding.primitive):
             return self._goal_mentions(finding.subject, *_FENCING_KEYS)
         return self._goal_mentions(finding.subject, *_SERVICE_KEYS)
 
@@ -338,104 +318,6 @@ class AttemptDiagnoser:
         programs = (program for step in self._session.history[start:] for program in step.programs if program.refusal)
         typed = [mask_text(action.line) for index, action in self._commands.items() if index >= start]
         return masked_line in typed or any(mask_text(program.format_line()) in masked_line for program in programs)
-
-    def _list_clues(self, finding: Explanation, world: World) -> Iterator[Clue]:
-        """Yield the causes in a finding, the deepest first, without its symptoms and its history."""
-        # A clue's key lists its causes, so those that the task requires are left out in every state that is compared.
-        causes = tuple(cause for cause in finding.causes if cause not in self._required_causes)
-        finding = replace(finding, causes=causes)
-        if finding.situation == "refused":
-            statements = tuple(select_statements(finding, ACTUAL_STATE))
-            yield Clue(finding.subject, replace(finding, statements=statements).cause)
-            return
-        faults = select_statements(finding, HIDDEN_CAUSE, AGENT_ERROR, MISTAKE)
-        # A failure that only needs a cleanup is a cause too, although its statement has none of these roles.
-        faults += [item for item in finding.statements if item.key == "actual_state.only-cleanup"]
-        for fault in faults:
-            if fault.key not in _PAST_EVENT_KEYS and not fault.key.startswith("situation."):
-                yield self._describe_fault(fault, finding, world)
-        if finding.causes and finding.subject in world.nodes:
-            is_symptom = finding.causes[0].key in categories.AWAITS_FENCING and world.machines[finding.subject].on
-            yield self._describe_node(finding, world)._replace(is_symptom=is_symptom)
-        elif finding.causes:
-            yield from self._describe_resource(finding, world)
-
-    def _describe_fault(self, fault: Statement, finding: Explanation, world: World) -> Clue:
-        """Return the clue for one statement of a finding, with a command that shows the fault if there is one.
-
-        The text also serves as the key that identifies the clue, so it is passed twice.
-        """
-        text = fault.describe(self._lang)
-        node = str(fault.fields.get("node", ""))
-        if fault.key == "hidden_cause.firewall":
-            return Clue(text, text, _choose_firewall_command(world, node), node)
-        if fault.key.startswith("agent-notice."):  # Its later sentences tell how to create another session.
-            return Clue(text, split_sentences(text)[0], self._show_config)
-        if fault.key == "hidden_cause.login":
-            return self._describe_login(text, world, str(fault.fields["device"]))
-        if fault.key.startswith("hidden_cause.status."):  # Agents print neither the URL nor the response.
-            return Clue(text, text)
-        if fault.role is AGENT_ERROR and not _is_fence_device(world, finding.primitive):
-            command = f"crm_resource --force-start -r {finding.primitive}"
-            return Clue(text, text, command, node) if _fails_harmlessly(world, node, command) else Clue(text, text)
-        if fault.role in (HIDDEN_CAUSE, AGENT_ERROR):  # Neither the status nor the configuration shows it.
-            return Clue(text, text)
-        # "stranded" means that an address and its server run on different nodes, which the status shows.
-        shows_in_config = fault.role is MISTAKE and fault.key != "check.error.stranded"
-        return Clue(text, text, self._show_config if shows_in_config else _SHOW_STATUS)
-
-    def _describe_resource(self, finding: Explanation, world: World) -> Iterator[Clue]:
-        """Yield why a resource does not run or, if it does, why it has failed to start on another node."""
-        # These statements say that the resource runs on other nodes than the cluster believes.
-        stray_copies = tuple(item for item in finding.statements if item.key.startswith("actual_state.elsewhere"))
-        is_requested = finding.cause_keys <= categories.REQUESTED  # Such as target-role or standby.
-        is_intended = is_requested and not finding.symptom and not stray_copies
-        if finding.situation == "blocked" and "stop-unfenced" in finding.cause_keys:
-            # Stopping, deleting, or cleaning up the resource would only repeat the failed stop.
-            text = translate("clue.blocked", self._lang, resource=finding.primitive)
-            yield Clue(text, text)
-        elif finding.is_problem and not is_intended:
-            cause_keys = [(cause.key, cause.fields.get("resource")) for cause in finding.causes]
-            # `cause` renders the finding as text, so first remove the parts that the clue leaves out.
-            text = replace(finding, statements=stray_copies, reaction=None).cause
-            if stray_copies:  # The status does not show a copy that the cluster did not start.
-                command = ""
-            elif finding.cause_keys & categories.CONSTRAINT_BAN:
-                command = self._show_config
-            elif finding.cause_keys and finding.cause_keys <= _STATUS_CAUSES:
-                command = _SHOW_STATUS
-            else:
-                command = ""
-            viewpoint = find_viewpoint(world)  # Another partition may have another configuration.
-            yield Clue((stray_copies, cause_keys), text, command, viewpoint.label if viewpoint else "")
-        for cause in finding.causes:
-            if cause.key in categories.CANNOT_START:
-                text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
-                yield Clue((cause.key, cause.fields.get("resource")), text, _SHOW_STATUS)
-
-    def _describe_node(self, finding: Explanation, world: World) -> Clue:
-        """Describe the first reason why a node is missing. The others are mostly its consequences."""
-        cause = finding.causes[0]
-        node = next(iter(cause.nodes), finding.subject)
-        if node == finding.subject:  # Render the finding as text, reduced to this one cause.
-            text = replace(finding, causes=(cause,), statements=(), reaction=None).cause
-        else:  # Each side of a split misses the other, so the subject need not be the outsider.
-            text = translate("summary.reason", self._lang, clause=cause.describe(self._lang))
-        if cause.key == "join.firewall":
-            return Clue(cause.key, text, _choose_firewall_command(world, node), node)
-        # The journal has the error only if Corosync has tried to start.
-        command = "journalctl -u corosync"
-        error = cause.fields.get("error")
-        if error and world.machines[node].on and error in Sandbox(world).run(node, command).stdout:
-            return Clue(cause.key, text, command, node)
-        return Clue(cause.key, text)
-
-    def _describe_login(self, text: str, world: World, device: str) -> Clue:
-        """Add the commands that print the login of a fence device. The configuration listing masks the password."""
-        resource = read_resources(world).get(device)  # Another partition may have configured it.
-        parameters = get_parameters(resource) if isinstance(resource, Primitive) else {}
-        names = [name for name in parameters if name in _LOGIN_PARAMETERS]
-        return Clue(text, text, "; ".join(f"crm_resource -r {device} -g {name}" for name in names))
 
     # The mistakes that leave a healthy cluster
 
@@ -492,8 +374,8 @@ class AttemptDiagnoser:
 
     def _find_misspelled_id(self) -> Iterator[Clue]:
         """Yield a clue for each new resource whose id is a misspelling of one that the goal asks for."""
-        existing = _index_resources(self._session.world).keys()
-        created = existing - _index_resources(self._session.replay.initial_world)
+        existing = index_resources(self._session.world).keys()
+        created = existing - index_resources(self._session.replay.initial_world)
         missing = self._goal_words - existing
         for name in sorted(created - self._goal_words):
             for wanted in get_close_matches(name, missing, n=1, cutoff=0.75):
@@ -587,7 +469,7 @@ class AttemptDiagnoser:
             if self._has_sample_effect(index):  # It is right, even if a swap happens to help.
                 continue
             used = set(_NAME.findall(action.line))
-            resources = _index_resources(self._rewind(index).world)
+            resources = index_resources(self._rewind(index).world)
             pairs = [*combinations(self._session.nodes, 2), *combinations(resources, 2)]
             pairs.sort(key=used.issuperset, reverse=True)  # Try first the pairs of which the command has both names.
             known = used | expected
@@ -659,19 +541,6 @@ def list_edits(replies: Iterable[object]) -> list[str]:
     return [line for line in lines if find_change(ProgramRun("", "crm", ("configure", *line.split()), Dialect.V2_1))]
 
 
-def list_unloaded_firewalls(start: World, world: World) -> list[str]:
-    """List the nodes on which a change to the saved firewall rules since `start` is not in effect."""
-    nodes = []
-    for node in world.nodes:
-        machine = world.machines[node]
-        if machine.on and machine.is_active("firewalld.service"):
-            saved = read_permanent_settings(machine.files)
-            changed = saved ^ read_permanent_settings(start.machines[node].files)
-            if changed & (saved ^ machine.zones):
-                nodes.append(node)
-    return nodes
-
-
 def _list_config_parts(world: World) -> set[NormalizedElement]:
     """Return the content of each resource, constraint, and option set, without the ids that users choose."""
     cib = get_current_cib(world)
@@ -738,33 +607,10 @@ def _rename(data: dict[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
     return data | {"run": _NAME.sub(lambda match: names.get(match[0], match[0]), data["run"])}
 
 
-def _fails_harmlessly(world: World, node: str, line: str) -> bool:
-    """Return whether a command fails on a copy, and so shows an error, without starting or stopping a resource."""
-    if node not in world.machines or not world.machines[node].on:
-        return False
-    sandbox = Sandbox(world)
-    result = sandbox.run(node, line)
-    return bool(result.exit) and find_running(sandbox.world) == find_running(world)
-
-
-def _choose_firewall_command(world: World, node: str) -> str:
-    return "firewall-cmd --list-all" if world.machines[node].is_active("firewalld.service") else "iptables -S"
-
-
-def _index_resources(world: World) -> dict[str, Resource]:
-    """Return the configured resources by id, without those that remain only in the status."""
-    return {name: resource for name, resource in read_resources(world).items() if not resource.top.removed}
-
-
-def _is_fence_device(world: World, name: str) -> bool:
-    resource = _index_resources(world).get(name)
-    return isinstance(resource, Primitive) and resource.is_fence_device
-
-
 def _read_addresses(world: World) -> dict[str, str]:
     """Return the address of each virtual IP resource."""
     return {
         name: get_parameters(resource).get("ip", "")
-        for name, resource in _index_resources(world).items()
+        for name, resource in index_resources(world).items()
         if isinstance(resource, Primitive) and resource.agent[-1] in ("IPaddr", "IPaddr2")
     }

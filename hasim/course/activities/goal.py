@@ -43,6 +43,9 @@ class Goal:
     earlier: tuple[Goal, ...] = field(default=(), repr=False, compare=False)
     """The goals before this one in its task. `link_goals` sets them."""
     _trials: Sequence[FaultTrial] = field(default=(), init=False, repr=False, compare=False)
+    _observed: tuple[Table, ConditionResult] = field(
+        default=({}, ConditionResult(False)), init=False, repr=False, compare=False
+    )
     _cached: tuple[World, tuple[str, int], ConditionResult] | None = field(
         default=None, init=False, repr=False, compare=False
     )
@@ -73,13 +76,24 @@ class Goal:
         checker = ConditionChecker(session, lang)
         self._trials = checker.trials
         finding = ConditionResult(False)
+        part = self.condition
         if self.can_be_tested(session, lang):
-            with suppress(*_LEARNER_ERRORS):
-                finding = checker.evaluate(self.condition)
+            for part in _split_condition(self.condition) or [{}]:
+                finding = ConditionResult(False)
+                with suppress(*_LEARNER_ERRORS):
+                    finding = checker.evaluate(part)
+                if not finding.met:
+                    break
+        self._observed = part, finding
         if self.is_opaque:  # Drop what was observed, which would reveal the answer.
             finding = ConditionResult(finding.met)
         self._cached = session.world, key, finding
         return finding
+
+    def observe(self, session: Session, lang: str) -> tuple[Table, ConditionResult]:
+        """Return the first unmet part of the condition, and what it has observed, even if the goal is opaque."""
+        self.examine(session, lang)
+        return self._observed
 
     def list_trials(self, session: Session, lang: str) -> list[FaultTrial]:
         """List the trials that decide the goal. One without a name is named after the goal."""
@@ -107,6 +121,14 @@ class Goal:
         is_next = all(goal.examine(session, lang).met for goal in self.earlier)
         hint = self.hint.render(lang) if is_next and self.has_hint_for(session) else ""
         return join_sentences([finding.text, hint], lang)
+
+
+def _split_condition(condition: Table) -> list[Table]:
+    """Return the conditions that must all be met, in their order."""
+    parts: list[Table] = []
+    for key, value in condition.items():
+        parts += value if key == "all" else [{key: value}]
+    return parts
 
 
 def link_goals(goals: Iterable[Goal]) -> tuple[Goal, ...]:

@@ -25,6 +25,7 @@ from hasim.simulator.stack.world import World
 
 if TYPE_CHECKING:
     from hasim.course.activities.diagnosis import AttemptDiagnoser
+    from hasim.course.activities.sample_repair import SampleRepair
     from hasim.course.harm.advice import HarmWarning
     from hasim.course.harm.rules import Harm
     from hasim.course.harm.survey import Survey
@@ -85,6 +86,7 @@ class Task:
     incident: Incident | None = None
     cautions: tuple[Goal, ...] = ()
     _surveys: dict[str, Survey] = field(default_factory=dict, init=False, compare=False)
+    _samples: list[SampleRepair] = field(default_factory=list, init=False, compare=False)
     _initial_goals: list[Goal] = field(default_factory=list, init=False, compare=False)
     _initial_marks: list[bool] = field(default_factory=list, init=False, compare=False)
 
@@ -288,11 +290,15 @@ class Task:
         Returns
         -------
         ExerciseResult
-            If a change of the learner explains the first unmet goal, its ``hint`` names that change. An incident and
-            an exam task are not diagnosed.
+            If a change of the learner explains the first unmet goal, its ``hint`` names that change. In an
+            incident, it says what remains of the repair that the learner has begun. An exam task is not diagnosed.
         """
         unmet = self._select_goals(result.goals, met=False)
-        if not unmet or self.incident or self.is_exam:
+        if result.done or self.is_exam:
+            return result
+        if self.incident:
+            return self._diagnose_repair(result, session, lang)
+        if not unmet:
             return result
         result = replace(result, next_hints=tuple(self.list_hints(lang, session)))
         # If the learner has only waited, there is no change to diagnose.
@@ -309,6 +315,29 @@ class Task:
         if self.is_step and diagnoser.is_expected(clue):  # The step may want the learner to find this cause.
             return replace(result, next_hints=(clue.describe(lang), *result.next_hints))
         return replace(result, hint=clue.describe(lang), is_diagnosed=True)
+
+    def _diagnose_repair(self, result: ExerciseResult, session: Session, lang: str) -> ExerciseResult:
+        """Return the result of an incident with a hint about the learner's changes, if there are any."""
+        from hasim.course.activities.repair_diagnosis import RepairDiagnoser  # Not needed for the first cluster view.
+        from hasim.course.activities.repair_progress import RepairProgress, has_intervened
+        from hasim.course.activities.sample_repair import SampleRepair
+
+        if not has_intervened(session) or describe_stray_copy(session, lang):
+            return result
+        if not self._samples or self._samples[0].session.replay.initial_world is not session.replay.initial_world:
+            self._samples[:] = [SampleRepair(fork_at_start(session), self.list_solution())]
+        progress = RepairProgress(session, self._samples[0], has_one_cause=len(self.variant.get("causes", ())) == 1)
+        goals = [goal for goal in self.goals if "answer" not in goal.condition]
+        diagnoser = RepairDiagnoser(progress, goals, partial(self._describe_harm, lang=lang), lang)
+        unmet = self._select_goals(result.goals, met=False)
+        if not unmet or "answer" not in unmet[0].condition:
+            hint = diagnoser.describe(result.hint)
+        else:  # The repair need not wait for the answer.
+            hint = join_sentences([result.hint, diagnoser.describe("") if unmet[1:] else ""], lang)
+        return replace(result, hint=hint, is_diagnosed=hint != result.hint)
+
+    def _describe_harm(self, session: Session, lang: str) -> str:
+        return next((harm.describe(lang) for harm in self._find_harm(session)), "")
 
     def list_advice(self, session: Session, result: ExerciseResult, lang: str) -> list[str]:
         """Return what the card says in `lang` about the unmet goals of `result`, the result for `session`.

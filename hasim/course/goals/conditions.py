@@ -634,7 +634,8 @@ class ConditionChecker:
     ) -> Iterator[ConditionResult]:
         """Check that a client gets the web page at an address from one of the nodes."""
         node = queries.get_serving_node(self._session, address, client)
-        yield self._report(node in self._list_nodes(by), "served" if node else "not_served", address=address, node=node)
+        key = "served" if node else "not_served.client" if client else "not_served"
+        yield self._report(node in self._list_nodes(by), key, address=address, node=node, client=client)
 
     def check_can_be_fenced(self, on: Nodes, /) -> Iterator[ConditionResult]:
         """Check on a copy that isolating each node gets it fenced."""

@@ -46,7 +46,7 @@ _CRMSH_WARNING = re.compile(r"WARNING: [^(]")
 
 def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -> Iterator[tuple[Attempt, Explanation]]:
     """Explain the refused commands that no later command made up for and whose effect is missing, oldest first."""
-    refused, succeeded = classify_attempts(commands, _list_names(world))
+    refused, succeeded = classify_attempts(commands, list_names(world))
     for command in refused[-MAX_REFUSALS:]:
         if _is_in_place(command, world) or _is_redundant_test(command, world):
             continue
@@ -61,6 +61,11 @@ def explain_refusals(world: World, commands: Sequence[PastCommand], lang: str) -
         if reason is None and not working_line:
             reason = _find_missing_step(command, succeeded, world)
         yield command, add_statements(_build_explanation(command, working_line, obstacle, lang), reason)
+
+
+def describe_refusal(command: Attempt, lang: str) -> str:
+    """Quote a refused command and its error, without looking for the reason."""
+    return _build_explanation(command, "", None, lang).cause
 
 
 def _build_explanation(command: Attempt, working_line: str, obstacle: Cause | None, lang: str) -> Explanation:
@@ -272,7 +277,7 @@ def _is_in_place_in_cluster(change: CommandChange, world: World) -> bool:
         return set(world.nodes) <= set(viewpoint.members)
     # A deletion is in place if none of its operands exists.
     if change.topic == "deletion":
-        return not change.mentions_any(_list_names(world))
+        return not change.mentions_any(list_names(world))
     if change.has_flag("creates") and change.operands and _matches_element(change, viewpoint.cib):
         return True
     # Otherwise, trust the tool, except for a resource, which may have another definition.
@@ -295,7 +300,7 @@ def _find_working_line(command: Attempt, world: World) -> tuple[str, World | Non
 
     Return the first line that succeeds and the world after it, or ``("", None)``.
     """
-    vocabulary = _list_names(world) | list_pattern_words()
+    vocabulary = list_names(world) | list_pattern_words()
     candidates = [command.line]
     for match in re.finditer(r"[A-Za-z][\w-]+", command.line):
         typed = match.group()
@@ -322,7 +327,7 @@ def _read_config(world: World) -> list[str]:
     return [write_xml_line(stack.cib.configuration) for stack in world.stacks.values() if stack.cib is not None]
 
 
-def _list_names(world: World) -> set[str]:
+def list_names(world: World) -> set[str]:
     """Return the names of the nodes, resources, and constraints."""
     viewpoint = find_viewpoint(world)
     names = set(world.nodes)

@@ -238,7 +238,6 @@ def test_cause_that_the_step_leads_to_waits_for_the_hint_button() -> None:
         ("resources/threshold", ["crm configure property batch-limt=5"]),  # No goal is about this typo.
         ("project/website", ["apt-get install -y apache", "apt-get install -y apache2"]),  # It has been corrected.
         ("exam/protect", ["crm resource start nothing"]),
-        ("no-failover", ["crm resource start nothing"]),
     ],
 )
 def test_attempt_is_not_diagnosed(name: str, commands: list[str]) -> None:
