@@ -53,6 +53,9 @@ export interface RenderContext {
   isIncomplete: boolean;
 }
 
+/** A compact diagram hides the icons of its resources, so it saves the time to create them. */
+type CardContext = RenderContext & { hasIcons: boolean };
+
 const MAX_VOTE_MARKS = 9;
 const NETWORK_SELECTION = "network";
 
@@ -96,7 +99,7 @@ const createVacancy = ({ id, kind, clone, is_helper: isHelper }: InstanceData) =
 function createResource(
   { id, key, kind, role, note, clone, selection, state, is_helper: isHelper, has_failed: hasFailed }: InstanceData,
   node: string,
-  context: RenderContext,
+  context: CardContext,
   hasSharedNote: boolean,
 ) {
   const origin = context.moved[key] === node ? "" : context.moved[key]; // a copy may have stayed behind
@@ -116,7 +119,7 @@ function createResource(
   };
   const element = createBox(
     ["hasim-resource", state, ...Object.keys(flags).filter((name) => flags[name])].join(" "),
-    createIcon(kind),
+    context.hasIcons && createIcon(kind),
     createName("span", "hasim-resource-id", id),
     createText("hasim-tag", clone && `${context.labels.clone} ${role && clone}`),
     createText("hasim-resource-role", role),
@@ -130,7 +133,7 @@ function createResource(
   return makeSelectable(element, selection, id, role, note, monitor?.text);
 }
 
-function createResources(node: NodeData, context: RenderContext, sharedNotes: Map<string, string[]>) {
+function createResources(node: NodeData, context: CardContext, sharedNotes: Map<string, string[]>) {
   const container = createBox("hasim-resources");
   const groups = new Map<string, HTMLElement>();
   for (const resource of fillSlots(node, context.slots)) {
@@ -221,7 +224,7 @@ function createNodeMessages({ name }: NodeData, { frame }: RenderContext) {
   return messages.some(Boolean) && createBox("hasim-node-messages", ...messages);
 }
 
-function createNode(node: NodeData, context: RenderContext, hasLetter = false, title = node.name): HTMLElement {
+function createNode(node: NodeData, context: CardContext, hasLetter = false, title = node.name): HTMLElement {
   const { frame, labels } = context;
   const score = context.scores?.nodes[node.name];
   const header = createBox(
@@ -312,8 +315,9 @@ function createPartitionList(frame: SceneData) {
   return createBox("hasim-partition-list", ...boxes);
 }
 
-function createNodes(context: RenderContext, { columns, rows, nameLength }: Layout) {
+function createNodes(context: RenderContext, { columns, rows, nameLength, density }: Layout) {
   const { frame } = context;
+  const cardContext = { ...context, hasIcons: density === "full" };
   const nodes = listTopLevelNodes(frame);
   const hasOneRow = nodes.length <= columns;
   const isScattered = frame.partitions?.some((partition) => listRuns(frame, partition.nodes).length > 1);
@@ -326,7 +330,7 @@ function createNodes(context: RenderContext, { columns, rows, nameLength }: Layo
   );
   nodes.forEach((node, index) => {
     if (index && !usesGrid(frame)) container.append(createPairLinks(context, nodes[0].name, node.name));
-    const card = container.appendChild(createNode(node, context, hasLetters, titles[index]));
+    const card = container.appendChild(createNode(node, cardContext, hasLetters, titles[index]));
     card.style.gridArea = `${Math.floor(index / columns) + 1} / ${(index % columns) + 1}`;
   });
   container.style.setProperty("--hasim-columns", String(columns));

@@ -1,8 +1,9 @@
 // Makes the content of a diagram fit, by measuring it. Each box gives up only as much as it must, and names last.
 
+import type { Layout } from "./layout";
 import { measureHiddenHeight } from "./room";
 
-/** A class that diagram.css adds to those before it, or a factor for the size of the text. */
+/** Classes that diagram.css adds to those before it, or a factor for the size of the text. */
 type Reduction = string | number;
 
 /** These keep all content, except for the helpers and the icons. */
@@ -51,14 +52,14 @@ function drawSquares(cards: HTMLElement[]) {
   }
 }
 
-/** Return the functions that fit a `diagram`, which must be in the page. Its font has `size` pixels. */
-export function createFitter(diagram: HTMLElement, size: number) {
+/** Return the functions that fit a `diagram`, which must be in the page. */
+export function createFitter(diagram: HTMLElement, { size, isTight }: Layout) {
   const stopped = [...diagram.querySelectorAll<HTMLElement>(".hasim-inactive")];
   const footer = diagram.querySelector(".hasim-diagram-footer");
   let full = listCards(diagram);
 
   function apply(box: HTMLElement, reduction: Reduction) {
-    if (typeof reduction === "string") box.classList.add(reduction);
+    if (typeof reduction === "string") box.classList.add(...reduction.split(" "));
     else box.style.setProperty("--hasim-text-scale", String(Math.max(reduction, MIN_TEXT_SIZE_PX / size)));
   }
 
@@ -75,7 +76,7 @@ export function createFitter(diagram: HTMLElement, size: number) {
   return {
     /** Put the resources of full cards side by side. Return the height in em that a card still needs, or 0. */
     condense() {
-      full = reduce(full, CONDENSING);
+      full = reduce(full, isTight ? [CONDENSING.join(" ")] : CONDENSING); // its resources are side by side already
       return Math.max(0, ...full.map((card) => card.scrollHeight + CARD_EDGE_PX)) / size;
     },
 

@@ -107,7 +107,7 @@ export function createRenderer(viewport: HTMLElement) {
 
   /** Fit the content into the cards, which may grow for good. Return false if that takes a tight layout. */
   function fitCards(diagram: HTMLElement) {
-    const fitter = createFitter(diagram, layout.size);
+    const fitter = createFitter(diagram, layout);
     const neededHeight = fitter.condense();
     if (neededHeight > layout.cardHeight && !layout.isTight) {
       layout = { ...layout, cardHeight: neededHeight };

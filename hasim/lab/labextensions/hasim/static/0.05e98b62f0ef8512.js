@@ -611,7 +611,7 @@
   & .hasim-node .hasim-resource.square {
     width: 1em; height: 1em; padding: 0; border-radius: .2em; background: var(--hasim-ok);
     &:is(.pending, .stopped) { background: none; }
-    & > span { display: none; }
+    & > * { display: none; }
   }
   /* The resources scroll before the notes do. Links and names come first. */
   & .overflowing {
