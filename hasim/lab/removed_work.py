@@ -14,7 +14,15 @@ from typing import Final, TypedDict
 
 from hasim.course.learner.record import compute_digest, sanitize_name
 from hasim.course.lessons.notebooks import BACKUP_FOLDER
-from hasim.host_files import HIDDEN_FOLDER, create_autosave_folder, read_text, refuse_links, write_text
+from hasim.host_files import (
+    HIDDEN_FOLDER,
+    create_autosave_folder,
+    read_bytes,
+    read_text,
+    refuse_links,
+    write_bytes,
+    write_text,
+)
 from hasim.lab.autosave_folder import get_autosave_folder, get_notebook_folder, get_notebook_name
 
 NOTEBOOK_FILE: Final = "notebook.json"
@@ -52,7 +60,7 @@ class RemovedWork:
         self._folder.mkdir(PRIVATE_MODE, parents=True, exist_ok=True)
         for kind, path in self._list_autosaves():
             (folder / kind).mkdir(parents=True, exist_ok=True)
-            shutil.copy(path, folder / kind / path.name)
+            _copy_file(path, folder / kind)
         folder.mkdir(exist_ok=True)
         write_text(str(folder / NOTEBOOK_FILE), text)  # Last, because it marks the folder as complete.
         if not is_displaced:
@@ -76,7 +84,7 @@ class RemovedWork:
                 refuse_links(str(target / path.name))
                 create_autosave_folder(target.parent if kind == BACKUP_FOLDER.name else target)
                 target.mkdir(exist_ok=True)
-                shutil.copy(path, target / path.name)
+                _copy_file(path, target)
 
     def discard(self, number: int) -> None:
         """Delete a removal whose work is in the notebook again."""
@@ -114,6 +122,11 @@ class RemovedWork:
                     continue
                 if re.fullmatch(pattern, path.name) and path.is_file():
                     yield kind, path
+
+
+def _copy_file(path: Path, folder: Path) -> None:
+    """Copy a file to a folder, where it is as private as before."""
+    write_bytes(str(folder / path.name), read_bytes(str(path), regular_only=True), sources=[str(path)])
 
 
 def _find_store() -> Path:

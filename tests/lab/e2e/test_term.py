@@ -175,5 +175,5 @@ def test_newer_archive_replaces_older_work(lab_page: LabPage, tmp_path: Path, is
         # The backup opens as the guide says, with its finished cards.
         lesson.with_name(backup.stem).write_bytes(backup.read_bytes())
         page.evaluate(OPEN, f"en/{backup.stem}")
-        page.wait_for_selector(".jp-NotebookPanel:not(.lm-mod-hidden) [data-hasim-card=done]", state="attached")
+        page.locator(".jp-Notebook:visible .jp-OutputArea-output", has_text="✔ Done").first.wait_for()
         home.wait_for_resource("httpd", "node1")
