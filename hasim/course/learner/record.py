@@ -171,10 +171,10 @@ class NotebookRecord:
             (self.attempts, other.attempts),
             (self.answers, other.answers),
             (self.ids, other.ids),
-            (self.starts, other.starts),
         ):
             for key, value in added.items():
                 own.setdefault(key, value)
+        self.starts = other.starts | self.starts
 
     def select(self, *prefixes: str) -> NotebookRecord:
         """Return a record of the entries whose keys start with one of the prefixes."""
