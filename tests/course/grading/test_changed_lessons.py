@@ -93,6 +93,14 @@ def test_renamed_task_keeps_its_work_through_further_changes(capsys: Capture) ->
     assert grade(capsys)[1]["total"] == "80"
 
 
+def test_regrade_follows_a_renamed_task() -> None:
+    command = ["grade", "class", "--exercises", "week3.md", "-o", "grades.csv"]
+    assert main(command) == 0
+    assert build("rest", 'renamed.park = "rest"') == 0
+    assert main(command) == 0
+    assert "week3/rest" in Path("grades.csv").read_text("utf-8")
+
+
 def test_withdrawn_task_leaves_the_total_and_the_maximum(capsys: Capture) -> None:
     assert build("", 'withdrawn = ["park"]') == 0
     status, row, _ = grade(capsys)
