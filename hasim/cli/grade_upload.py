@@ -85,7 +85,7 @@ class Upload:
 
     def _check_totals(self, scores: Sequence[Scores], max_points: Mapping[str, int], *, has_unowned: bool) -> None:
         """Raise NoUploadError if the totals are not fit for an upload."""
-        assigned = self._options.list_tasks() or self._options.list_own_tasks()
+        assigned = self._options.list_tasks()
         is_named = all(task in assigned for task in max_points if is_in_total(task))
         if has_unowned:
             raise NoUploadError("upload.no-owner")
