@@ -6,7 +6,7 @@ topic has changed, and only then may it be named.
 
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import Any
+from typing import Any, Final
 
 from hasim.core.cib.secrets import mask_text
 from hasim.course.activities import loose_ends
@@ -14,6 +14,7 @@ from hasim.course.activities.diagnosis import MAX_COMMANDS
 from hasim.course.activities.loose_ends import LooseEnd
 from hasim.course.activities.sample_repair import RepairStep, SampleRepair
 from hasim.course.activities.site_settings import (
+    FileVersion,
     SiteSetting,
     is_same_kind_of_constraint,
     list_changed_settings,
@@ -31,6 +32,9 @@ from hasim.session import Session
 from hasim.simulator.stack.status.records import OperationRecord
 from hasim.simulator.stack.world import World
 from hasim.simulator.tools.runtime.program_runs import ProgramRun
+
+MAX_AIMED_REMOVALS: Final = 3
+"""Whoever removes more files than this has not singled one of them out."""
 
 
 class RepairProgress:
@@ -89,12 +93,26 @@ class RepairProgress:
     def _is_touched(self, setting: SiteSetting) -> bool:
         """Return whether the learner has worked on a setting of the solution, if only until the next reboot."""
         for own in self.list_relatives(setting):
-            if own.is_lasting or own.kind == "open" or (own.kind == "resumed" and own in self.now):
-                return True
-            # Stopping something, or a standby, is no attempt at a repair.
-            if own in self.sample.settings and self._is_like_sample(own) and own.place == setting.place:
+            if own.is_lasting or own.kind == "open":
+                is_attempt = self._is_aimed_at(own, setting)
+            elif own.kind == "resumed":
+                is_attempt = own in self.now
+            else:  # Stopping something, or a standby, is no attempt at a repair.
+                is_attempt = own in self.sample.settings and self._is_like_sample(own) and own.place == setting.place
+            if is_attempt:
                 return True
         return False
+
+    def _is_aimed_at(self, own: SiteSetting, setting: SiteSetting) -> bool:
+        """Return whether a change is about a setting of the solution, and does not only share its file or firewall."""
+        start = self.sample.start
+        if own.kind == "file" and own not in self.now:
+            removed = [each for each in self.edits if each.kind == "file" and each not in self.now]
+            return len(removed) <= MAX_AIMED_REMOVALS
+        if own.place == setting.place or own.kind not in ("file", "firewall", "open"):
+            return True
+        wanted = _list_changed_items(start.get(setting), self.sample.solved.get(setting))
+        return not wanted.isdisjoint(_list_changed_items(start.get(own), self.now.get(own)))
 
     def _is_edited(self, setting: SiteSetting) -> bool:
         """Return whether the learner has a version of their own of a lasting setting of the sample solution."""
@@ -189,6 +207,9 @@ class RepairProgress:
             kind, name, place = setting
             if not setting.is_lasting or self._is_edited(setting) or (kind, name) == ("boot", "corosync"):
                 continue
+            # Two copies of a file agree just as well if the other one has been changed.
+            if kind == "file" and any(self._is_copy_of(own, setting) for own in self.edits):
+                continue
             key: str = kind if setting in self.sample.start else f"no_{kind}"
             if kind == "firewall" and SiteSetting("open", name, place) in self.changed:
                 key = "unsaved"
@@ -200,6 +221,9 @@ class RepairProgress:
                 key = "value" if setting in self.sample.start else "no_value"
             ends.append(LooseEnd(key, name, place, setting=setting))
         return ends
+
+    def _is_copy_of(self, own: SiteSetting, setting: SiteSetting) -> bool:
+        return own.name == setting.name and own in self.now and self.now[own] == self.now.get(setting)
 
     def find_follow_ups(self, session: Session, named: Sequence[SiteSetting]) -> Iterator[LooseEnd]:
         """Yield the steps that would put the changes of a session into effect, unless the solution omits them too."""
@@ -278,6 +302,14 @@ def has_intervened(session: Session) -> bool:
             if not read_answer([step]):
                 return True
     return False
+
+
+def _list_changed_items(before: object, after: object) -> set[object]:
+    """Return the firewall rules that differ, or the first words of the lines of a file that do."""
+    if isinstance(before, frozenset) and isinstance(after, frozenset):
+        return set(before ^ after)
+    old, new = (set(each.text.splitlines()) if isinstance(each, FileVersion) else set() for each in (before, after))
+    return {words[0] for line in old ^ new if (words := line.strip(" \t#").split())}
 
 
 def _is_file_edit(program: ProgramRun) -> bool:

@@ -97,13 +97,17 @@ def read_site_settings(world: World) -> Settings:
 
 
 def list_changed_settings(before: Settings, after: Settings) -> list[SiteSetting]:
-    """List the settings whose values differ, without the files that came or went with a package or a database."""
+    """List the settings whose values differ, without those that follow a package, a database, or a resource."""
     changed = [setting for setting in after | before if before.get(setting) != after.get(setting)]
     installing = {setting.place for setting in changed if setting.kind == "package"}
     replaced = [setting for setting in changed if setting.kind == "data"]
     power_changed = {setting.place for setting in changed if setting.kind == "power"}
 
+    deleted = {setting.name for setting in changed if setting.kind == "resource" and setting not in after}
+
     def is_consequence(setting: SiteSetting) -> bool:
+        if not setting.is_local:
+            return setting.place in deleted
         if setting.kind in ("active", "module", "open", "replica"):
             return setting.place in power_changed
         if setting.kind != "file":

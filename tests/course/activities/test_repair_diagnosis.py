@@ -133,6 +133,25 @@ def test_edit_that_matches_nothing_is_named() -> None:
     assert re.match("`sed .*` changed nothing on", hint)
 
 
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "line"),
+    [
+        ("works-only-locally", "firewall-cmd --permanent --add-service=https; firewall-cmd --reload"),
+        ("strangers-after-reboot", "echo '# A note' >> /etc/corosync/corosync.conf"),
+        ("half-alive", "rm -r /etc/httpd"),
+    ],
+)
+def test_unrelated_change_to_the_same_file_does_not_point_to_the_cause(name: str, line: str) -> None:
+    assert not re.search("still as (it|they)", check_after(name, line).hint)
+
+
+def test_file_may_be_copied_in_either_direction() -> None:
+    hint = check_after("strangers-after-reboot", "scp {peer}:/etc/corosync/corosync.conf /etc/corosync/").hint
+    assert "has not been restarted" in hint
+    assert "still as it was" not in hint
+
+
 def test_refusal_is_quoted_without_its_reason() -> None:
     hint = check_after("fenced-and-gone", "ssh {peer} systemctl start pacemaker").hint
     assert "A dependency job for pacemaker.service failed" in hint
