@@ -148,7 +148,7 @@ class PlotAccessor:
         may replace their lines.
 
         A resource and a node have at most one line. Its label stands under the node, after the name of its resource,
-        or at the bottom if there is no room.
+        or at the bottom if there is no room. In a crowded plot, idle fence devices are counted instead of drawn.
 
         Parameters
         ----------

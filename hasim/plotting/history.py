@@ -39,6 +39,7 @@ from hasim.plotting._time_chart import (
 from hasim.replay.history.timeline import Timeline
 from hasim.replay.replay import Replay
 from hasim.views.alt_text import describe_history
+from hasim.views.labels import abbreviate_list
 from hasim.views.palette import LIGHT, NODE_COLORS
 from hasim.views.states import RESOURCE_STATES
 from hasim.views.timeline_blocks import accumulate_downtime
@@ -175,9 +176,9 @@ class _HistoryChart(TimeChart):
         labels = shorten_names((row.names[0] for row in shown), self._name_room, SMALL_FONT_SCALE)
         for index, row in enumerate(shown):
             heights = top + index * row_height, top + (index + _ROW_FILL) * row_height
-            # Resources with the same history may share a row, which is labeled as in "vip +2".
+            # Resources with the same history may share a row, which is labeled as in "vip and 2 more".
             name, *others = row.names
-            text = f"{labels[name]} +{len(others)}" if others else labels[name]
+            text = abbreviate_list([labels[name], *others], 1, self.lang)
             scene.marks.append(Label(-NAME_GAP_EM, sum(heights) / 2, text, align="right", gid="name"))
             self._add_periods(scene, row, heights)
         if hidden:

@@ -24,6 +24,7 @@ from hasim.plotting._axes import (
     show_message,
 )
 from hasim.plotting._diagram import LABEL_WIDTH, BoxLine, Diagram, draw_text
+from hasim.views.labels import abbreviate_list
 from hasim.views.scores import ScoreMatrix, ScoreRow, build_score_matrix
 from hasim.views.session_protocol import SchedulerSource, get_language
 
@@ -87,11 +88,10 @@ def _format_name(row: ScoreRow, lang: str) -> str:
 
 
 def _format_chosen(row: ScoreRow, lang: str) -> str:
-    """Return the first chosen node and the number of others, as in "node1 +2"."""
+    """Return the first chosen node and the number of others, as in "node1 and 2 more"."""
     if not row.chosen:
         return translate("scores.unassigned", lang)
-    first, *others = row.chosen
-    return f"{first} +{len(others)}" if others else first
+    return abbreviate_list(row.chosen, 1, lang)
 
 
 def _fit(
