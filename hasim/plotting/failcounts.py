@@ -247,7 +247,9 @@ def plot_recent_failcounts(
     pages: list[TimelinePage] = []
     remaining = list(range(len(times)))
     title_room = get_size_in_ems(ax)[0] + _get_title_indent(indent) - controls
-    pager = _Pager(session, steps, ax, lang, indent, selected, title_room, has_links=bool(moments))
+    # Over a single plot, the Board has buttons of an unknown width in the row of the title.
+    key_room = 0 if moments and not controls else title_room
+    pager = _Pager(session, steps, ax, lang, indent, selected, title_room, key_room, has_links=bool(moments))
     for current in pager.iter_pages(blocks):
         chart = current.chart
         indexes = remaining  # The earliest page takes all that are left.
@@ -310,6 +312,7 @@ class _Pager:
     indent: float
     selected: str
     title_room: float
+    key_room: float
     has_links: bool
 
     def iter_pages(self, blocks: Sequence[ServiceBlock]) -> Iterator[_Page]:
@@ -363,7 +366,7 @@ class _Pager:
         links = count_hidden_steps(steps[:first], "earlier", lang) + count_hidden_steps(steps[stop:], "later", lang)
         if self.has_links:
             links = [_create_link(link, number, chart.palette.accent) for link in links]
-        title_gap = self.title_room - _measure_title(title) - _TITLE_GAP_EM - _TITLE_SLACK_EM
+        title_gap = self.key_room - _measure_title(title) - _TITLE_GAP_EM - _TITLE_SLACK_EM
         key = fit_charts([chart], links, chart.height, title_gap=title_gap)
         return _Page(number, first, start, end, title, chart, key)
 
