@@ -241,7 +241,7 @@ def _report_problems(found: ClassSubmissions, learners: list[LearnerGrades], lan
         print_error(message)
     if errors:
         return ExitStatus.INVALID_DATA
-    return ExitStatus.INCONCLUSIVE if warnings or found.unowned or found.possible_groups else ExitStatus.OK
+    return ExitStatus.INCONCLUSIVE if warnings or found.unowned or found.other_users else ExitStatus.OK
 
 
 def _render_pages(

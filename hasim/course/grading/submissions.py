@@ -40,9 +40,8 @@ Owners = frozenset[int]
 class ClassSubmissions:
     """One submission per learner, the files that may be work but have no owner, and other files that were not read.
 
-    `ids` has the `RosterEntry.ids` of each submission. `other_users` has the files of users who are not on the roster,
-    and `possible_groups` those of them that hold a file named after someone who is. `omitted` has the entries of the
-    roster that have neither an ID nor work.
+    `ids` has the `RosterEntry.ids` of each submission. `other_users` has the files of users who are not on the roster.
+    `omitted` has the entries of the roster that have neither an ID nor work.
     """
 
     submissions: list[LearnerSubmission]
@@ -51,7 +50,6 @@ class ClassSubmissions:
     has_roster: bool = False
     ids: Sequence[Mapping[str, str]] = ()
     other_users: Sequence[Path] = ()
-    possible_groups: Sequence[Path] = ()
     omitted: Sequence[RosterEntry] = ()
 
     def describe_learners(self, lang: str) -> str:
@@ -62,7 +60,7 @@ class ClassSubmissions:
     def list_notices(self, lang: str) -> list[str]:
         """Return a line for each file that was given to nobody, and each row of the roster that was left out."""
         unowned_key = "grade.no-owner" if self.has_roster else "grade.no-learner"
-        lines = [translate(unowned_key, lang, file=path) for path in (*self.unowned, *self.possible_groups)]
+        lines = [translate(unowned_key, lang, file=path) for path in self.unowned]
         lines += [translate("grade.other-user", lang, file=path) for path in self.other_users]
         lines += [translate("roster.no-id", lang, name=entry.label) for entry in self.omitted]
         return lines + [translate("grade.no-learner", lang, file=path) for path in self.skipped]
@@ -101,7 +99,6 @@ class _RosterReader:
         self._folder_counts: Counter[Owners] = Counter()
         self._unowned: list[Path] = []
         self._other_users: list[Path] = []
-        self._possible_groups: list[Path] = []
 
     def read(self, paths: Sequence[Path]) -> ClassSubmissions:
         """Read the paths as the instructor has typed them."""
@@ -130,19 +127,8 @@ class _RosterReader:
             # The files of a lesson folder are too many to list.
             folders = [folder for folder in entry.path.parents if folder.name == LESSONS_FOLDER]
             self._unowned.append(argument if argument in folders else entry.path)
-        elif self._has_file_of_other_learner(entry):
-            self._possible_groups.append(entry.path)
         else:
             self._other_users.append(entry.path)
-
-    def _has_file_of_other_learner(self, folder: Entry) -> bool:
-        """Return whether a file in a folder names a learner whom the folder does not, as that of a group may."""
-        try:
-            names = [child.path.name for child in folder.list_children()]
-        except OSError:
-            return False
-        namesakes = self._index.find_owners([folder.path.name.partition("_")[0]])
-        return any(self._index.find_owners([name]) - namesakes for name in names)
 
     def _finish(self) -> ClassSubmissions:
         submissions, ids, omitted = [], [], []
@@ -159,7 +145,6 @@ class _RosterReader:
             has_roster=True,
             ids=ids,
             other_users=self._other_users,
-            possible_groups=self._possible_groups,
             omitted=omitted,
         )
 

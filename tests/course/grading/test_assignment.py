@@ -192,19 +192,17 @@ def test_upload_needs_an_owner_for_every_file() -> None:
 
 
 @pytest.mark.parametrize(
-    ("folder", "status", "message"),
+    "folder",
     [
-        ("Cy Diaz_77_assignsubmission_file", 0, "its user number is not on the roster"),
-        ("Bo Kim_77_assignsubmission_file/Bo Kim", 0, "its user number is not on the roster"),
-        ("Group A_77_assignsubmission_file/Bo Kim", 2, "the name of a group"),
+        "Cy Diaz_77_assignsubmission_file",
+        "Bo Kim_77_assignsubmission_file/Bo Kim",
+        "Group A_77_assignsubmission_file/Bo Kim",
     ],
 )
-def test_file_of_another_user_withholds_nothing(
-    folder: str, status: int, message: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_file_of_another_user_withholds_nothing(folder: str, capsys: pytest.CaptureFixture[str]) -> None:
     hand_in(folder, TASK)
-    assert grade("--lessons", "1", roster=MOODLE) == status
-    assert message in capsys.readouterr().err
+    assert grade("--lessons", "1", roster=MOODLE) == 2
+    assert "its user number is not on the roster" in capsys.readouterr().err
     assert Path("grades-upload.csv").read_text("utf-8") == MOODLE_UPLOAD
 
 

@@ -137,7 +137,7 @@ class Term(RuleBasedStateMachine):
         has_fall = any(totals.get(number, -1) < total for number, total in self.totals.items())
         before = read_outputs()
         status, errors = run_grade(*folders, *OPTIONS, *filter(None, [option]))
-        if status:
+        if status not in (0, 2):  # The file of a learner who has left gives 2.
             assert (status, read_outputs()) == (73, before), errors
             assert option != "--replace", errors
             assert has_fall or self.edited, errors

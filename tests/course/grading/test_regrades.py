@@ -53,15 +53,15 @@ def forget_records() -> None:
         path.write_bytes(path.read_bytes().partition(SEAL_START)[0])
 
 
-def check_loss(message: str, *arguments: str) -> None:
+def check_loss(message: str, *arguments: str, later_status: int = 0) -> None:
     """Check that a run changes nothing, and that --replace keeps the earlier gradebook and settles it."""
     before = read_outputs()
     status, errors = grade(*arguments)
     assert (status, read_outputs()) == (73, before)
     assert message in errors
-    assert grade(*arguments, "--replace")[0] == 0
+    assert grade(*arguments, "--replace")[0] == later_status
     assert before["grades.csv"] in read_outputs().values()
-    assert grade(*arguments)[0] == 0
+    assert grade(*arguments)[0] == later_status
 
 
 def set_cells(row: int, **cells: str) -> Callable[[Table], Table]:
@@ -168,7 +168,7 @@ def test_points_of_a_learner_who_has_left_are_not_dropped() -> None:
     grade()
     write_canvas(ANN, ("Kim, Bo", 104, ""))
     hand_in("class/kimbo_104_1_work.jsonl", 100)
-    check_loss("Kim, Bo, who is no longer in the class")
+    check_loss("Kim, Bo, who is no longer in the class", later_status=2)
 
 
 @pytest.mark.parametrize("path", OUTPUTS)
