@@ -18,7 +18,7 @@ from hasim.host_files import (
     HIDDEN_FOLDER,
     create_autosave_folder,
     read_bytes,
-    read_text,
+    read_saved,
     refuse_links,
     write_bytes,
     write_text,
@@ -74,7 +74,7 @@ class RemovedWork:
     def read_last(self) -> tuple[int, str]:
         """Return the number and the notebook of the removal to restore next, or an empty text."""
         for number in self._list_numbers()[-1:]:
-            return number, read_text(str(self._folder / str(number) / NOTEBOOK_FILE))
+            return number, read_saved(str(self._folder / str(number) / NOTEBOOK_FILE))
         return 0, ""
 
     def restore_autosaves(self, number: int) -> None:
