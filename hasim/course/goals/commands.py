@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import pairwise
 from typing import Final, NamedTuple
 
 from hasim.core.moves import BAN_PREFIX, PREFERENCE_PREFIX
@@ -53,7 +52,7 @@ def read_echoed_text(step: Step) -> str:
 
 def iter_unfiltered_outputs(step: Step) -> Iterator[tuple[str, str]]:
     """Yield each program of a step whose output went to a pipe or a file, and what it prints without that."""
-    for run, following in pairwise([*step.programs, None]):
+    for run, following in zip(step.programs, [*step.programs[1:], None], strict=False):
         is_filtered = run.redirection or (following and following.is_piped)
         if is_filtered and not run.is_piped and step.world.machines[run.node].on:
             line = replace(run, redirection=()).format_line()
