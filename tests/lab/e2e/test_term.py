@@ -86,13 +86,13 @@ def test_one_download_has_the_homework_and_the_exam(lab_page: LabPage, tmp_path:
         properties = "stonith-enabled=true no-quorum-policy=stop startup-fencing=false"
         run_command(card, f"{device}; crm configure property {properties}; sleep 30")
         card.locator(".hasim-exercise-check").click()
-        verdict = card.get_by_text(translate("exercise.incomplete", "en", met=5, count=6))
+        verdict = card.get_by_text(translate("exercise.incomplete", "en", met=6, count=7))
         verdict.wait_for()
         assert "startup-fencing" in card.locator(".hasim-card-goals").inner_text()
         exam.save_screenshot("exam-harm")
         card.locator(".hasim-exercise-restart").click()
         verdict.wait_for(state="detached")
-        note = card.get_by_text(translate("exercise.better_kept", "en", percentage=83))
+        note = card.get_by_text(translate("exercise.better_kept", "en", percentage=87))
         expect(note).to_be_in_viewport(ratio=1)
         exam.save_screenshot("exam-better-kept")
         archive = download_work(page, tmp_path)
@@ -103,7 +103,7 @@ def test_one_download_has_the_homework_and_the_exam(lab_page: LabPage, tmp_path:
         assert files.namelist() == [f"hasim-lessons/{name}" for name in (f"en/{EXAM}", f"en/{RENAMED}", f"ja/{SECOND}")]
     assert read_row(archive) == {**dict.fromkeys(QUIZZES.values(), "20"), "total": "40", "out of": "40"}
     practice = translate("grade.other-exam", "en", exercise="exam/protect", other=1, number=4711)
-    expected = {"exam/protect": "83", "total": "83", "out of": "400", "remarks": f"{EXAM}: {practice}"}
+    expected = {"exam/protect": "87", "total": "87", "out of": "400", "remarks": f"{EXAM}: {practice}"}
     assert read_row(archive, "--exam", "4711") == expected
 
 

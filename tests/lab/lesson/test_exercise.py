@@ -320,7 +320,7 @@ def test_only_the_best_checked_attempt_is_kept(folder: Path, hints: bool, seed: 
 
 
 def test_card_says_that_a_better_attempt_counts(folder: Path) -> None:
-    note = translate("exercise.better_kept", "en", percentage=83)
+    note = translate("exercise.better_kept", "en", percentage=87)
     panel = open_harmed_exam_task()
     assert note not in panel.card.html
     panel.restart()
@@ -353,7 +353,7 @@ def test_exam_card_names_the_harm_and_keeps_the_points_after_start_over(folder: 
     panel.session.run(panel.session.nodes[0], "crm_mon -1")
     panel.check()
     assert translate("exercise.passed", "en") not in panel.card.html
-    assert grade_kept_attempts("exam/protect", 4711) == [83]
+    assert grade_kept_attempts("exam/protect", 4711) == [87]
 
 
 def test_exported_exercise_shows_passed_solution_after_start_over() -> None:
