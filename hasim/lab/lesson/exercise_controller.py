@@ -309,7 +309,7 @@ class ExerciseController(ABC):
         result = self.exercise.evaluate(self.session, self.answer, self.lang)
         # The last goal of an incident is the failover test.
         if self._is_incident and not all(met for _, met in result.goals[:-1]):
-            return replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
+            result = replace(result, trial=())  # Watching the failover test would reveal a cause that is still present.
         if isinstance(self.exercise, Task) and self._has_full_feedback:
             return self.exercise.add_hints(result, self.session, self.lang)
         return result

@@ -108,6 +108,16 @@ def test_goals_are_shown_before_the_first_check() -> None:
     assert "the service is available" in incident(NAME, seed=0, lang="en").card.html
 
 
+@pytest.mark.slow
+def test_card_says_what_remains_of_a_repair() -> None:
+    panel = incident("incidents/node-stays-offline", seed=0)
+    values = panel.exercise.values
+    panel.session.run(values["home"], f"scp /etc/corosync/authkey {values['peer']}:/etc/corosync/")
+    result = panel.check()
+    assert "has not been restarted" in panel._observations[-1]
+    assert not result.trial
+
+
 def test_without_hints_investigation_never_ends() -> None:
     panel = incident(NAME, seed=0, hints=False)
     panel.show_hint()
