@@ -56,7 +56,8 @@ def decode_bytes(data: bytes, *, legacy: Sequence[str] = LEGACY_ENCODINGS) -> De
     """
     from charset_normalizer import from_bytes
 
-    match = from_bytes(data, cp_isolation=["utf_8", "utf_16", "utf_32", *legacy]).best()
+    # The library settles for plausible UTF-8 only once it has tried ASCII too.
+    match = from_bytes(data, cp_isolation=["ascii", "utf_8", "utf_16", "utf_32", *legacy]).best()
     if match is None:
         raise UnknownEncodingError
     return DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")

@@ -288,3 +288,11 @@ def test_backup_is_as_private_as_the_notebook() -> None:
 def test_chosen_autosave_folder_is_not_hidden_from_git() -> None:
     host_files.create_autosave_folder(Path("work"))
     assert os.listdir("work") == []
+
+
+@pytest.mark.slow
+def test_markdown_in_utf8_is_never_read_as_a_legacy_encoding() -> None:
+    root = Path(__file__).parents[2]
+    paths = [*root.glob("docs/**/*.md"), *root.glob("notebooks/source/*.md")]
+    assert paths
+    assert [path.name for path in paths if decode_bytes(path.read_bytes()) != (path.read_text("utf-8"), "")] == []

@@ -41,7 +41,7 @@ from hasim.course.lessons.graded_work import (
 from hasim.course.lessons.notebooks import LANGUAGE_KEY, find_lessons_folder, find_sources_folder
 from hasim.course.lessons.registry import list_gradable_ids, register_activities
 from hasim.course.lessons.setup_errors import create_session, find_broken_line, list_causes
-from hasim.host_files import read_text
+from hasim.host_files import read_saved, read_text
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
 from hasim.session import Session, SessionError
@@ -143,7 +143,7 @@ class LessonBuild(Build):
         for edition in lesson.editions:
             path = self._get_notebook_path(edition)
             # A built-in notebook keeps the previews that its present file has.
-            previous = read_text(str(path)) if path.exists() and is_builtin else ""
+            previous = read_saved(str(path)) if path.exists() and is_builtin else ""
             files[path] = format_notebook(source, edition, course, _read_reference_page, previous)
         if not is_builtin:  # The learners' copies are updated from the compiled file.
             self._compiled["notebooks"] = {path.stem: json.loads(text) for path, text in files.items()}
@@ -178,7 +178,7 @@ class LessonBuild(Build):
         """Return where an edition's notebook is written. Raise SourceError if an unrelated notebook is in the way."""
         folder = self.lesson.folder or find_lessons_folder() / str(edition)
         path = folder / f"{self.lesson.get_notebook_name(edition)}.ipynb"
-        if self.lesson.folder and path.exists() and f'"{LANGUAGE_KEY}"' not in read_text(str(path)):
+        if self.lesson.folder and path.exists() and f'"{LANGUAGE_KEY}"' not in read_saved(str(path)):
             raise SourceError(1, f"{path} was not built from a lesson source; rename it, so that it is not replaced")
         return path
 
@@ -209,7 +209,7 @@ class LessonBuild(Build):
     def _has_recorded_cells(self, tools: str) -> bool:
         """Return whether the checkpoint file for a tool exists and has the present code cells."""
         with suppress(OSError, SessionError):
-            recorded = parse_cells(read_text(str(self.lesson.get_checkpoints_path(tools))))
+            recorded = parse_cells(read_saved(str(self.lesson.get_checkpoints_path(tools))))
             return _list_sources(recorded) == _list_sources(self._list_code_cells(tools))
         return False
 
@@ -275,7 +275,7 @@ class LessonBuild(Build):
                 problem = f"the student copy keeps the values of {placeholder}, which may give the answer"
                 report(f"{place}: warning: {problem}")
         paths = [*map(self._get_notebook_path, lesson.editions), *map(lesson.get_checkpoints_path, lesson.setups)]
-        copies = {folder / path.name: files.get(path) or read_text(str(path)) for path in paths}
+        copies = {folder / path.name: files.get(path) or read_saved(str(path)) for path in paths}
         return copies | {folder / self._target.name: _format_compiled(remove_solutions(self._compiled))}
 
 
