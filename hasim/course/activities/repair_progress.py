@@ -16,6 +16,7 @@ from hasim.course.activities.sample_repair import RepairStep, SampleRepair
 from hasim.course.activities.site_settings import (
     FileVersion,
     SiteSetting,
+    is_on_other_primitive,
     is_same_kind_of_constraint,
     list_changed_settings,
     read_site_settings,
@@ -78,6 +79,8 @@ class RepairProgress:
         sample = setting, self.sample.solved.get(setting)
         relatives = []
         for own in self.changed:
+            if is_on_other_primitive(own, setting, self.sample.start):
+                continue
             is_new = own not in self.sample.start
             is_variant = is_new and is_same_kind_of_constraint(sample, (own, self.now[own]))
             if own.topic == setting.topic or is_variant or _is_misspelling(own, setting):
@@ -122,8 +125,9 @@ class RepairProgress:
             return any(own.kind == "file" and own.place == setting.place for own in self.list_relatives(setting))
         if setting in self.edits or setting.is_local:
             return setting in self.edits
-        # On another resource, or as a default, the solution's value is only misplaced. Any other one is tried.
-        versions = (own for own in self.deviations if own.name == setting.name and own.kind in (setting.kind, "option"))
+        # On a group or its member, or as a default, the solution's value is only misplaced. Any other one is tried.
+        deviations = (own for own in self.list_relatives(setting) if own in self.deviations)
+        versions = (own for own in deviations if own.name == setting.name and own.kind in (setting.kind, "option"))
         return any(self.now.get(own) not in (None, self.sample.solved.get(setting)) for own in versions)
 
     @cached_property

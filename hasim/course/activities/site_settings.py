@@ -202,6 +202,13 @@ def _read_pairs(pairs: Element, kind: SettingKind, owner: str) -> Iterator[tuple
             yield SiteSetting(kind, name, owner), value
 
 
+def is_on_other_primitive(first: SiteSetting, second: SiteSetting, settings: Settings) -> bool:
+    """Return whether two settings belong to different primitives, both of which exist in `settings`."""
+    owners = (settings.get(SiteSetting("resource", setting.place)) for setting in (first, second))
+    are_primitives = all(isinstance(owner, tuple) and owner[0] for owner in owners)  # Only a primitive has a type.
+    return are_primitives and first.place != second.place
+
+
 def is_same_kind_of_constraint(first: tuple[SiteSetting, object], second: tuple[SiteSetting, object]) -> bool:
     """Return whether two settings with their values are constraints of one type, and neither is from a move."""
     tags = set()

@@ -146,6 +146,24 @@ def test_unrelated_change_to_the_same_file_does_not_point_to_the_cause(name: str
     assert not re.search("still as (it|they)", check_after(name, line).hint)
 
 
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize(
+    ("name", "line", "culprit"),
+    [
+        ("standby-ends-in-reboot", "crm configure set orders-httpd.stop.timeout 120s", "orders-cache"),
+        ("brief-dropouts", "crm configure set orders-ip.monitor.timeout 90s", "orders-httpd"),
+        ("reboot-out-of-nowhere", "crm configure set news-httpd.monitor.on-fail restart", "news-ip"),
+        ("setting-has-no-effect", "crm resource meta maps-httpd set migration-threshold 1", "maps-ip"),
+    ],
+)
+def test_same_setting_of_another_primitive_does_not_point_to_the_cause(name: str, line: str, culprit: str) -> None:
+    attempt = load_incident(name, 7)
+    assert culprit in str(attempt.exercise.list_solution())
+    hint = apply_steps(attempt, line).check().hint
+    assert "does not remove the cause" in hint
+    assert culprit not in hint
+
+
 def test_file_may_be_copied_in_either_direction() -> None:
     hint = check_after("strangers-after-reboot", "scp {peer}:/etc/corosync/corosync.conf /etc/corosync/").hint
     assert "has not been restarted" in hint
