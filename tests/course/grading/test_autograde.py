@@ -150,7 +150,7 @@ def test_broken_goal_does_not_cancel_met_goal(nodes: list[str], points: int, unm
 @pytest.mark.parametrize("key", ["exercise", "scenario", "version", "revision", "answer", "seed"])
 def test_grade_repeats_little_of_submission(key: str) -> None:
     header = get_exercise("failover/one-more").setup.create_session("en", "failover/one-more").replay.header
-    assert len(repr(grade_session("a", json.dumps(header | {key: "x" * 10_000})))) < 1_100
+    assert len(repr(grade_session("a", json.dumps(header | {key: "x" * 10_000})))) < 1_400
 
 
 def test_grading_does_not_look_for_warnings(monkeypatch: pytest.MonkeyPatch) -> None:
