@@ -16,7 +16,7 @@ from hasim.replay.editing.divergence import Branch, find_divergence
 from hasim.replay.editing.observation import observe_runs
 from hasim.replay.editing.setting_changes import COMMAND, SettingChange, get_alternative_settings
 from hasim.replay.editing.settings import read_setting
-from hasim.replay.history.timeline import sum_periods
+from hasim.replay.history.timeline import Timeline, sum_periods
 from hasim.replay.replay import Replay
 from hasim.simulator.linux.shell.command_secrets import mask_command
 from hasim.views import difference_reasons as reasons
@@ -30,13 +30,14 @@ from hasim.views.differences import (
     compare_phases,
     find_lead,
     find_longest_interval,
+    list_acted_on,
     list_blocked_nodes,
     list_differences,
     summarize_services,
 )
 from hasim.views.labels import join_with_commas
 from hasim.views.missed_actions import RUN_NAMES, describe_misses, name_step
-from hasim.views.timeline_series import choose_resource, list_with_clients
+from hasim.views.timeline_series import choose_resource, find_service, list_with_clients
 
 _MAX_FACTS: Final = 3
 _MAX_FACTS_WORDS: Final = 32
@@ -121,6 +122,15 @@ def _list_notes(builder: AlternativeBuilder[Any], lang: str) -> list[str]:
     return notes
 
 
+def _prefer_acted_on(timeline: Timeline, primitive: str, interrupted: Sequence[str]) -> str:
+    """Return `primitive`, unless the user acted only on other services, of which one was `interrupted`."""
+    acted_on = list_acted_on(timeline)
+    if find_service(timeline, primitive) in acted_on:
+        return primitive
+    were_down = {find_service(timeline, name) for name in interrupted}
+    return next((choose_resource(timeline, name) for name in acted_on if name in were_down), primitive)
+
+
 class _Finding(NamedTuple):
     """Something that happens in only one run, and why. `side` is 0 for the original, and 1 for the alternative."""
 
@@ -186,7 +196,7 @@ class ComparisonWriter:
 
         The first change that points to one decides: it names a resource, or it is a setting about failures, which
         points to the last primitive with clients that failed. Otherwise, it is the one that changed last,
-        unless only others were ever down.
+        unless only others were ever down. A service that was down and that the user acted on precedes the others.
         """
         timeline = self._builder.original.replay.timeline()  # Unlike a run, it is the same for every change.
         with_clients = list_with_clients(timeline)
@@ -199,9 +209,8 @@ class ComparisonWriter:
                 return failed[-1]
         last_changed = choose_resource(timeline)
         interrupted: list[str] = [outage.resource for outage in timeline.select_outages(with_clients)]
-        if interrupted and last_changed not in interrupted:
-            return interrupted[-1]
-        return last_changed
+        latest = interrupted[-1] if interrupted and last_changed not in interrupted else last_changed
+        return _prefer_acted_on(timeline, latest, interrupted)
 
     def _choose_primitive(self, preferred: str) -> str:
         """Return the member of the service that best shows a difference, or else `preferred`."""

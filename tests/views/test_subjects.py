@@ -46,6 +46,18 @@ def test_result_is_about_the_resource_that_was_killed(name, lang, end):
     assert result.startswith(name) or lang == "ja"  # In Japanese, a count may have to do.
 
 
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_result_of_the_subject_precedes_the_promotion_that_it_causes(lang):
+    cluster = Cluster.from_config(PRIMARY)
+    name = "address_of_the_database"
+    cluster.configure(name, migration_threshold=1)
+    old = find_primary(cluster)
+    result = caption(cluster, "kill", name, lang=lang).split(". " if lang == "en" else "。")[1]
+    assert find_primary(cluster) != old
+    assert result.startswith(name)
+    assert find_primary(cluster) in result
+
+
 def test_move_of_a_primary_is_told_as_a_promotion():
     cluster = Cluster.from_config(PRIMARY)
     node = next(node for node in NODES if node != find_primary(cluster))
@@ -71,6 +83,13 @@ def test_comparison_is_about_the_service_that_was_killed_and_moved(target):
     comparison = cluster.what_if(migration_threshold=1)
     assert comparison.resource == "ledger"
     assert f"{name} moves to" in comparison.explanation
+
+
+@pytest.mark.parametrize("stickiness", [100, 200])
+def test_comparison_without_a_difference_is_about_the_service_that_was_moved(stickiness):
+    cluster = Cluster.from_config(GROUPS)
+    cluster.move("ledger", next(node for node in NODES if node not in cluster.running()[LEDGER[0]]))
+    assert cluster.what_if(stickiness=stickiness).resource == "ledger"
 
 
 def test_comparison_is_about_the_primary_and_names_where_it_is_blocked():

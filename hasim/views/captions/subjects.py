@@ -1,4 +1,4 @@
-"""Decide which results lead a headline: a new primary, and the resources that the user acted on."""
+"""Decide which results lead a headline: the resources that the user acted on, and then a new primary."""
 
 from collections.abc import Collection, Sequence
 
@@ -15,8 +15,8 @@ def find_subjects(causes: Sequence[Claim], narrative: Narrative) -> frozenset[st
 
 
 def rank_result(result: Claim, subjects: Collection[str]) -> tuple[bool, bool]:
-    """Return a sort key that puts a promotion first, and then the results of the subjects."""
-    return result.key != "promoted", not any(name in subjects for name in result.resources)
+    """Return a sort key that puts the results of the subjects first, and otherwise a promotion."""
+    return not any(name in subjects for name in result.resources), result.key != "promoted"
 
 
 def order_results(results: Sequence[Claim], subjects: Collection[str]) -> list[Claim]:
