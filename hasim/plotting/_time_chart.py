@@ -5,7 +5,6 @@ Lengths are multiples of the font size, and y points down. The names of the rows
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from itertools import accumulate
 from math import inf
 from typing import Final, NamedTuple
 
@@ -88,9 +87,15 @@ SWATCH: Final = Rect(0, 0, _SWATCH_EM, 0.75)
 
 
 def split_key(entries: Sequence[KeyEntry], width: float) -> tuple[Sequence[KeyEntry], Sequence[KeyEntry]]:
-    """Return the first entries that fit into a width, and the others."""
-    count = sum(end - _KEY_GAP_EM <= width for end in accumulate(entry.width + _KEY_GAP_EM for entry in entries))
-    return entries[:count], entries[count:]
+    """Return the entries that fit into a width together, favoring the first, and the others."""
+    fitting, others = [], []
+    for entry in entries:
+        if entry.width <= width:
+            fitting.append(entry)
+            width -= entry.width + _KEY_GAP_EM
+        else:
+            others.append(entry)
+    return fitting, others
 
 
 def resolve_source(source: Replay | Timeline, lang: str | None) -> tuple[Timeline, str]:

@@ -9,6 +9,7 @@ from matplotlib.colors import to_hex
 
 from hasim import Session, plot_placement
 from hasim.i18n.display import format_duration
+from hasim.plotting._time_chart import KeyEntry, split_key
 from hasim.plotting.comparison import plot_comparison
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
@@ -179,6 +180,11 @@ def test_key_on_a_projector_takes_one_row_from_the_lanes(lang: str) -> None:
         assert find_defects(figure) == []
     rows = {text.get_position()[1] for text in figure.axes[1].texts if text.get_gid() == "key"}
     assert len([y for y in rows if y > 0]) == 1
+
+
+def test_long_entry_of_a_key_leaves_its_place_beside_the_title_to_a_shorter_one() -> None:
+    first, long, short, last = map(KeyEntry, ("down", "on two nodes (12.5 s)", "split", "fenced"))
+    assert split_key([first, long, short, last], width=first.width + short.width + 2) == ([first, short], [long, last])
 
 
 def test_split_brain_is_downtime() -> None:
