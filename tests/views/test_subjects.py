@@ -87,7 +87,9 @@ def test_comparison_is_about_the_service_that_was_killed_and_moved(target):
 
 @pytest.mark.parametrize("stickiness", [100, 200])
 def test_comparison_without_a_difference_is_about_the_service_that_was_moved(stickiness):
-    cluster = Cluster.from_config(GROUPS)
+    # The move restarts the shop, which has an address and so would otherwise come first.
+    address = "address_of_the_shop IPaddr2 params ip=192.168.0.204 cidr_netmask=24"
+    cluster = Cluster.from_config(GROUPS.replace(f"address_of_the_shop {DUMMY}", address))
     cluster.move("ledger", next(node for node in NODES if node not in cluster.running()[LEDGER[0]]))
     assert cluster.what_if(stickiness=stickiness).resource == "ledger"
 
