@@ -7,6 +7,7 @@ import type { InstanceData } from "../src/generated/messages";
 import {
   type Content,
   chooseLayout,
+  chooseTitles,
   computeHeight,
   countColumns,
   describeContent,
@@ -111,6 +112,13 @@ test("names that do not fit lose only what they share", () => {
   assert.deepEqual(shortenNames(["web01.example.com", "web02.example.com"], 9), ["web01", "web02"]);
   assert.deepEqual(shortenNames(["production-db-9", "production-db-10"], 6), ["…db-9", "…db-10"]);
   assert.deepEqual(shortenNames(["alpha-database", "bravo-database"], 6), ["alpha-database", "bravo-database"]);
+});
+
+test("a node's name gets smaller before it is shortened, as long as it is legible", () => {
+  const names = ["osaka-mail-store-001", "osaka-mail-store-002"];
+  assert.deepEqual(chooseTitles(names, { nameLength: 16, size: 20 }), { titles: names, scale: 0.8 });
+  assert.deepEqual(chooseTitles(names, { nameLength: 16, size: 11 }), { titles: shortenNames(names, 16), scale: 1 });
+  assert.deepEqual(chooseTitles(names, { nameLength: 30, size: 11 }), { titles: names, scale: 1 });
 });
 
 test("only a note that several resources show is shared", () => {

@@ -2,7 +2,7 @@
 
 import pytest
 
-from hasim import Cluster
+from hasim import INFINITY, Cluster
 from hasim.views.captions.headline import build_headline
 
 pytestmark = pytest.mark.slow
@@ -115,3 +115,12 @@ def test_comparison_tells_the_difference_of_another_service_second():
     comparison = cluster.what_if(migration_threshold=1)
     assert comparison.resource == "app"
     assert comparison.explanation.startswith(f"app ends up the same. With the change, rival ends up on {first} instead")
+
+
+@pytest.mark.filterwarnings("ignore:app did not move")
+@pytest.mark.parametrize(("lang", "word"), [("en", "tie"), ("ja", "同点")])
+def test_move_that_ties_with_a_preference_is_called_a_tie(lang, word):
+    cluster = Cluster(2)
+    cluster.add_resource("app")
+    cluster.add_location("app", "node1", INFINITY)
+    assert word in caption(cluster, "move", "app", "node2", lang=lang)

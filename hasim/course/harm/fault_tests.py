@@ -14,7 +14,13 @@ from hasim.replay.log.steps import Step
 from hasim.replay.sandbox import simulate
 from hasim.session import Session, SessionError
 from hasim.simulator.stack.status.cluster_status import find_running
-from hasim.simulator.stack.status.records import FaultRecord, FenceSuccessRecord, KillRecord, MonitorFailureRecord
+from hasim.simulator.stack.status.records import (
+    FaultRecord,
+    FenceSuccessRecord,
+    KillRecord,
+    MonitorFailureRecord,
+    TransitionRecord,
+)
 from hasim.simulator.stack.world import World
 from hasim.views.service import is_website_down
 
@@ -86,5 +92,8 @@ def _is_switchover(episode: _Episode) -> bool:
     """Return whether a resource has changed nodes, as after a standby or a reboot, and the website is up again."""
     after = episode.steps[-1].world
     old, new = find_running(episode.before), find_running(after)
-    has_moved = any(nodes and new.get(name) and set(nodes).isdisjoint(new[name]) for name, nodes in old.items())
-    return has_moved and not is_website_down(after)
+    moved = {name for name, nodes in old.items() if nodes and new.get(name) and set(nodes).isdisjoint(new[name])}
+    # A resource that was stopped and started again may also end up on another node.
+    transitions = (record for record in iter_records(episode.steps) if isinstance(record, TransitionRecord))
+    stopped = {row.resource for transition in transitions for row in transition.actions if row.verb == "Stop"}
+    return bool(moved - stopped) and not is_website_down(after)

@@ -29,6 +29,7 @@ from hasim.explain.scheduling.transition_prediction import (
     strip_instance,
 )
 from hasim.explain.scheduling.what_if import CibEdit, WhatIfScheduler
+from hasim.i18n import translate
 from hasim.replay.history.effects import Effect
 from hasim.replay.history.episodes import Episode, Fencing, Outcome
 from hasim.replay.history.kinds import EffectKind
@@ -168,7 +169,10 @@ class DeciderFinder(ReactionWriter):
             return []
         deciding, *outweighed = select_deciding(causes)
         details = [Clause(cause.describe(self.lang)) for cause in outweighed]
-        return [self._describe_cause(deciding), *details]
+        clause = self._describe_cause(deciding)
+        if deciding.key == "preferred" and outweighed and clause.brief and not deciding.dependency:
+            clause = clause._replace(brief=translate("brief.preference_tie", self.lang, reason=clause.brief))
+        return [clause, *details]
 
     def list_obstacles(self, present: Explanation, triggers: Sequence[Effect] = ()) -> list[Clause]:
         """Return what keeps a resource down, with one clause for each kind of obstacle."""

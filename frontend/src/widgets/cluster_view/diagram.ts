@@ -21,6 +21,7 @@ import type {
 } from "../../generated/messages";
 import { createIcon } from "./icons";
 import {
+  chooseTitles,
   findPartition,
   findSharedNotes,
   isBesideClient,
@@ -28,7 +29,6 @@ import {
   type Layout,
   listRuns,
   listTopLevelNodes,
-  shortenNames,
   usesGrid,
 } from "./layout";
 import { fillSlots, type Slots } from "./steps";
@@ -315,7 +315,8 @@ function createPartitionList(frame: SceneData) {
   return createBox("hasim-partition-list", ...boxes);
 }
 
-function createNodes(context: RenderContext, { columns, rows, nameLength, density }: Layout) {
+function createNodes(context: RenderContext, layout: Layout) {
+  const { columns, rows, density } = layout;
   const { frame } = context;
   const cardContext = { ...context, hasIcons: density === "full" };
   const nodes = listTopLevelNodes(frame);
@@ -324,10 +325,9 @@ function createNodes(context: RenderContext, { columns, rows, nameLength, densit
   const hasLetters = isSplit(frame) && (!hasOneRow || Boolean(isScattered));
   const container = createBox(`hasim-nodes ${usesGrid(frame) ? "grid" : ""} ${nodes.length > 5 ? "dense" : ""}`);
   container.append(...(hasOneRow ? createFrames(frame) : [createPartitionList(frame)]));
-  const titles = shortenNames(
-    nodes.map(({ name }) => name),
-    nameLength,
-  );
+  const names = nodes.map(({ name }) => name);
+  const { titles, scale } = chooseTitles(names, layout);
+  container.style.setProperty("--hasim-title-scale", String(scale));
   nodes.forEach((node, index) => {
     if (index && !usesGrid(frame)) container.append(createPairLinks(context, nodes[0].name, node.name));
     const card = container.appendChild(createNode(node, cardContext, hasLetters, titles[index]));

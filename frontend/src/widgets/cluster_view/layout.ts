@@ -63,6 +63,7 @@ const RESOURCE_ROW_EM = 1.7;
 const PILL_ROW_EM = 1.5;
 const CHARACTER_EM = 0.6;
 const NAME_CHARACTER_EM = 0.65; // in bold
+const MIN_TITLE_SCALE = 0.7;
 const NARROW_CARD_EM = 12;
 const VOTES_WIDTH_EM = 30;
 const MIN_FULL_CARD_EM = 9;
@@ -95,6 +96,13 @@ export function shortenNames(names: string[], length: number): string[] {
   while (labels.every((label) => shared < label.length - 1 && label[shared] === labels[0][shared])) shared++;
   const start = Math.max(...labels.map((label) => label.length)) - (length - 1);
   return start <= shared ? labels.map((label) => `…${label.slice(start)}`) : labels;
+}
+
+/** Return the titles of the cards, and the factor for their size. Smaller text is preferred to a shortened name. */
+export function chooseTitles(names: string[], { nameLength, size }: Pick<Layout, "nameLength" | "size">) {
+  const scale = Math.min(1, nameLength / Math.max(...names.map((name) => name.length)));
+  const isLegible = scale >= MIN_TITLE_SCALE && scale * size >= MIN_FONT_SIZE_PX;
+  return isLegible ? { titles: names, scale } : { titles: shortenNames(names, nameLength), scale: 1 };
 }
 
 /** Return the index of a node's partition, or -1. `partitions` is null if the network is unknown. */

@@ -436,6 +436,7 @@
     border: 2px var(--hasim-state-line) var(--hasim-state-color); border-radius: .65em; background: var(--hasim-state-hatch), var(--hasim-view-background); }
   & .hasim-node-header { display: flex; flex-wrap: wrap; gap: 0 .4em; align-items: center; padding: .25em 0 .05em; }
   & :is(.hasim-node-name, .hasim-resource-id) { max-width: 100%; overflow-wrap: anywhere; }
+  & .hasim-node-name { font-size: calc(var(--hasim-title-scale, 1) * 1em); }
   & .hasim-node-state { margin-left: auto; font-size: var(--hasim-small-text); color: var(--hasim-muted); text-align: right; }
   & .hasim-dc { font-size: clamp(.78em, var(--hasim-min-font-size, 11px), 1em); border: 1px solid var(--hasim-border); border-radius: .3em; padding: 0 .3em; text-decoration: none; }
   & .hasim-node:not(:hover, :focus-within) > * > .hasim-dc.receded { visibility: hidden; }
@@ -603,6 +604,7 @@
     & .hasim-resource-role { padding: 0 .15em; }
     & .hasim-restriction { padding: 0; }
     & > .hasim-node-header { font-size: calc(max(var(--hasim-text-scale), .8) * 1em); font-stretch: semi-condensed; }
+    & > .hasim-node-header > .hasim-node-name { font-size: min(1em, var(--hasim-title-scale) / max(var(--hasim-text-scale), .8) * 1em); }
     & > .hasim-node-body { font-size: calc(var(--hasim-text-scale) * 1em); }
     & > .hasim-node-footer { font-size: calc(var(--hasim-text-scale) * var(--hasim-small-text)); }
   }
