@@ -2,7 +2,7 @@
 
     python -m tests.support.half_repairs [--json FILE] [--lang ja] [INCIDENT ...]
 
-The question of a post-mortem is answered correctly first. `PATH` describes the answers.
+The question of a post-mortem is answered correctly first, except with ``skips_question``. `PATH` describes the answers.
 """
 
 import argparse
@@ -30,6 +30,7 @@ class HalfRepair(NamedTuple):
     untouched: str
     says: str
     hides: str = ""
+    skips_question: bool = False
 
 
 def read_half_repairs() -> list[HalfRepair]:
@@ -40,7 +41,9 @@ def read_half_repairs() -> list[HalfRepair]:
 def enter_answer(answer: HalfRepair, lang: str = "en") -> TaskAttempt:
     """Return the attempt after the steps of an answer."""
     start = load_incident(answer.incident, answer.seed, lang=lang)
-    inputs = start.exercise.parse_inputs(parse_answer(answer.steps))
+    parser = start.exercise.incident if answer.skips_question else start.exercise
+    assert parser is not None
+    inputs = parser.parse_inputs(parse_answer(answer.steps))
     return TaskAttempt(start.exercise, simulate(start.session, *inputs, settle=False))
 
 

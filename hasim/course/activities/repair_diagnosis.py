@@ -12,7 +12,7 @@ from typing import Final
 
 from hasim.core.cib import Unsupported
 from hasim.core.cib.secrets import mask_text
-from hasim.course.activities import loose_ends
+from hasim.course.activities import loose_ends, slips
 from hasim.course.activities import repair_wording as wording
 from hasim.course.activities.clues import FindingReader
 from hasim.course.activities.goal import Goal
@@ -72,7 +72,8 @@ class RepairDiagnoser:
             return describe_refusal(refused, self._lang)
         if idle := self._progress.find_idle_edit():
             return self._translate("idle", command=mask_text(idle.line), node=idle.node)
-        return ""
+        missed = self._progress.find_missed_command()
+        return describe_loose_ends([missed], self._lang)[0] if missed else ""
 
     def _describe_changes(self, default: str) -> list[str]:
         progress = self._progress
@@ -107,7 +108,7 @@ class RepairDiagnoser:
         if ends:
             return self._describe_unfinished(ends)
         if unmet:
-            return [self._translate("only_symptom"), *self._describe_symptom(default)]
+            return [self._translate("only_symptom"), self._describe_near_miss(), *self._describe_symptom(default)]
         return self._describe_remaining_cause(whole, default)
 
     def _describe_unfinished(self, ends: Sequence[LooseEnd]) -> list[str]:
@@ -162,7 +163,19 @@ class RepairDiagnoser:
             lead = self._translate("only_symptom")
         if progress.deviations and (harm := self._describe_harm(copy)) and self._keeps_secret(harm):
             return [lead, self._translate("also_harms"), harm]
-        return [lead, *self._describe_symptom(default)]
+        if default and self._find_unmet(self._session) is self._goals[0]:  # The copy shows that no data is lost.
+            default = self._translate("down")
+        return [lead, self._describe_near_miss(), *self._describe_symptom(default)]
+
+    def _describe_near_miss(self) -> str:
+        """Say what to check about a change that resembles the repair but has not touched the cause, or return ""."""
+        progress = self._progress
+        found = [
+            *slips.find_ignored_files(progress.edits, progress.sample.start, progress.now),
+            *slips.find_wrong_targets(progress.edits, progress.sample),
+            *slips.find_wrong_types(progress.edits, progress.sample, progress.now),
+        ]
+        return next(iter(describe_loose_ends(found, self._lang)), "")
 
     def _describe_symptom(self, default: str) -> list[str]:
         """Say what still goes wrong in the attempt, without saying why."""
@@ -198,8 +211,20 @@ class RepairDiagnoser:
         if not deviations:
             return [self._translate("damaged"), *evidence, self._translate("start_over")]
         key = "insufficient" if self._progress.has_begun else "harmful"
-        advice = "" if faults or hazards else self._translate("reread")
-        return [self._translate(key, changes=self._name_changes(deviations)), self._quote_edit(), *evidence, advice]
+        slip = "" if faults else self._describe_slip()
+        advice = "" if faults or hazards or slip else self._translate("reread")
+        lead = self._translate(key, changes=self._name_changes(deviations))
+        return [lead, self._quote_edit(), slip, *evidence, advice]
+
+    def _describe_slip(self) -> str:
+        """Say how a change with which the repair fails differs from one that works, or return ""."""
+        progress = self._progress
+        found = list(slips.find_ignored_files(progress.deviations, progress.sample.start, progress.now))
+        if progress.has_begun:
+            found += slips.find_wrong_properties(progress.deviations, progress.sample)
+            found += slips.find_wrong_rules(progress.deviations, progress.sample, progress.now)
+            found += slips.find_constraint_slips(progress.deviations, progress.sample, progress.now)
+        return next(iter(describe_loose_ends(found, self._lang)), "")
 
     def _list_new_faults(self, copy: Session) -> tuple[list[str], list[str]]:
         """List the faults and the hazards that the diagnosis finds on a copy, but not after the solution."""

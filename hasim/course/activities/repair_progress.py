@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any, Final
 
 from hasim.core.cib.secrets import mask_text
-from hasim.course.activities import loose_ends
+from hasim.course.activities import loose_ends, slips
 from hasim.course.activities.diagnosis import MAX_COMMANDS
 from hasim.course.activities.loose_ends import LooseEnd
 from hasim.course.activities.sample_repair import RepairStep, SampleRepair
@@ -24,7 +24,7 @@ from hasim.course.activities.site_settings import (
 from hasim.course.goals.log_answers import read_answer
 from hasim.course.solutions import is_wait
 from hasim.explain.live.attempts import Attempt, PastCommand, classify_attempts
-from hasim.explain.live.changing_commands import find_change, is_typo
+from hasim.explain.live.changing_commands import find_change
 from hasim.explain.live.refusals import list_names
 from hasim.replay.log.inputs import RunAction
 from hasim.replay.log.steps import Step
@@ -65,6 +65,7 @@ class RepairProgress:
         self.deviations = [own for own in self.edits if not self._is_like_sample(own)]
         touched = [setting for setting in sample.settings if self._is_touched(setting)]
         touched += [setting for _, _, settings in self._misplaced for setting in settings]
+        touched += self._stray_files
         topics = {setting.topic for setting in touched if setting.is_lasting}
         self.named = [setting for setting in sample.settings if setting in touched or setting.topic in topics]
         self.has_begun = bool(topics)
@@ -83,7 +84,8 @@ class RepairProgress:
                 continue
             is_new = own not in self.sample.start
             is_variant = is_new and is_same_kind_of_constraint(sample, (own, self.now[own]))
-            if own.topic == setting.topic or is_variant or _is_misspelling(own, setting):
+            is_misnamed = is_new and slips.is_misnamed(own, setting, has_same_value=self.now[own] == sample[1])
+            if own.topic == setting.topic or is_variant or is_misnamed or slips.is_misspelling(own, setting):
                 relatives.append(own)
         return relatives
 
@@ -162,6 +164,16 @@ class RepairProgress:
                         found.append((action, node, settings))
         return found
 
+    @cached_property
+    def _stray_files(self) -> dict[SiteSetting, str]:
+        """The files of the solution that the learner has put at another path, each with that path."""
+        waiting = (each for each in self.sample.settings if each.kind == "file" and not self._is_edited(each))
+        return {each: path for each in waiting if (path := slips.find_stray_file(self.session, self.sample, each))}
+
+    def find_missed_command(self) -> LooseEnd | None:
+        """Return a clear or a cleanup that was given the wrong resource."""
+        return slips.find_missed_command(self._commands, self.session.world, self.sample.solved)
+
     def _has_edited(self, before: World, after: World) -> bool:
         changed = list_changed_settings(read_site_settings(before), read_site_settings(after))
         return any(setting.is_lasting for setting in changed)
@@ -215,12 +227,14 @@ class RepairProgress:
             if kind == "file" and any(self._is_copy_of(own, setting) for own in self.edits):
                 continue
             key: str = kind if setting in self.sample.start else f"no_{kind}"
+            if setting in self._stray_files:
+                ends.append(LooseEnd("stray_file", self._stray_files[setting], place))
             if kind == "firewall" and SiteSetting("open", name, place) in self.changed:
                 key = "unsaved"
             elif setting in self.edits:
                 key = "unreplaced" if kind == "constraint" else kind
             elif not setting.is_local:
-                typos = (own for own in self.edits if _is_misspelling(own, setting))
+                typos = (own for own in self.edits if slips.is_misspelling(own, setting))
                 ends += [LooseEnd("misspelled", own.name) for own in typos]
                 key = "value" if setting in self.sample.start else "no_value"
             ends.append(LooseEnd(key, name, place, setting=setting))
@@ -270,7 +284,16 @@ class RepairProgress:
             for step in self.sample.steps:
                 if self._is_due(step, settings, (done or ()) if self.has_begun else ()):
                     session = _apply_inputs(session, step.inputs)
+        if not is_first:
+            session = self._power_on(session)
         return self._take_follow_ups(session, settings, may_copy=is_first)
+
+    def _power_on(self, session: Session) -> Session:
+        """Return a copy with the nodes on that the solution reboots by a fencing, which the learner may avert."""
+        for node in session.nodes:
+            if not session.world.machines[node].on and self.sample.session.world.machines[node].on:
+                session = simulate(session, {"fault": "power-on", "node": node})
+        return session
 
     def _take_follow_ups(self, session: Session, settings: Sequence[SiteSetting], *, may_copy: bool) -> Session:
         """Return a copy on which the changes are in effect and, with `may_copy`, the files are on every node."""
@@ -328,11 +351,6 @@ def _is_local_edit(program: ProgramRun) -> bool:
     change = find_change(program)
     is_unmasking = program.name == "systemctl" and "unmask" in program.arguments
     return bool(change and change.is_local) or is_unmasking or _is_file_edit(program)
-
-
-def _is_misspelling(own: SiteSetting, setting: SiteSetting) -> bool:
-    """Return whether the name of an option is that of another one with a typo."""
-    return not (own.is_local or setting.is_local) and is_typo(own.name, setting.name)
 
 
 def _apply_inputs(session: Session, inputs: Sequence[dict[str, Any]]) -> Session:

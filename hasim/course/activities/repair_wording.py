@@ -35,7 +35,9 @@ def name_changes(settings: Sequence[SiteSetting], now: Settings, lang: str) -> s
         if not is_implied:
             places.setdefault(_name_change(setting, now.get(setting), lang), []).append(setting.place)
     names = []
-    for (key, name), nodes in list(places.items())[:MAX_NAMED_CHANGES]:
+    named = list(places.items())[:MAX_NAMED_CHANGES]
+    named.sort(key=lambda item: item[0][0].startswith("removed"))  # "Removing" would seem to cover what follows it.
+    for (key, name), nodes in named:
         where = format_list(sorted(set(nodes)), lang)
         names.append(translate(f"repair.change.{key}", lang, name=name, nodes=where) if key else name)
     if len(places) > MAX_NAMED_CHANGES:

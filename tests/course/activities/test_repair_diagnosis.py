@@ -1,7 +1,9 @@
 """Tests that Check in an incident responds to the learner's own changes, and keeps the untouched causes hidden."""
 
 import re
+from collections import Counter
 from dataclasses import replace
+from itertools import permutations
 from typing import Any
 
 import pytest
@@ -48,7 +50,9 @@ def check_after(name: str, *steps: Any) -> ExerciseResult:
 
 
 def test_every_incident_has_two_answers() -> None:
-    assert sorted(answer.incident for answer in ANSWERS) == sorted([*IDS, *IDS])
+    counts = Counter(answer.incident for answer in ANSWERS)
+    assert sorted(counts) == sorted(IDS)
+    assert min(counts.values()) >= 2
 
 
 @pytest.mark.exhaustive(sample=4)
@@ -162,6 +166,49 @@ def test_same_setting_of_another_primitive_does_not_point_to_the_cause(name: str
     hint = apply_steps(attempt, line).check().hint
     assert "does not remove the cause" in hint
     assert culprit not in hint
+
+
+@pytest.mark.exhaustive(sample=2)
+@pytest.mark.parametrize(
+    ("name", "line", "words"),
+    [
+        ("after-housekeeping", "scp front2:/etc/httpd/conf/support.inc /etc/httpd/suport.inc", "in the wrong folder"),
+        ("fenced-and-gone", "echo softdog > /etc/modules-load.d/softdog", "does not end in `.conf`"),
+        ("brief-dropouts", "crm resource meta orders-httpd set timeout 70s", "Set it on the operation"),
+        ("review-before-launch", "crm configure location spare museum 0: west2", "spare is about west2"),
+        ("updated-node-refuses", "ssh {peer} 'echo system_id_source=uname > /etc/lvm.conf'", "wrong folder"),
+        ("whole-group-down", "crm resource param {vip} set interface ens33", "not changed the parameter nic"),
+        ("started-but-refused", "crm configure order both Mandatory: {vip} {server}", "but not where they run"),
+        ("active-node-lost", "crm configure property pcmk_delay_base=10s", "not a cluster property"),
+        ("reboot-out-of-nowhere", "crm resource param {vip} set on-fail restart", "Set it on the operation"),
+        ("works-only-locally", "ssh {peer} firewall-cmd --permanent --add-port=80/udp", "opens 80/udp in the zone"),
+        ("no-failover", "crm resource cleanup support-pdu", "names a resource that had no failure"),
+    ],
+)
+def test_near_miss_is_named(name: str, line: str, words: str) -> None:
+    attempt = load_incident(name, 7)
+    assert (
+        words
+        in apply_steps(attempt, {"at": attempt.session.nodes[0], "run": line.format_map(attempt.values)}).check().hint
+    )
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("folder", ["/tmp", "/root"])
+def test_file_that_is_fetched_for_a_comparison_is_no_repair(folder: str) -> None:
+    copies = [
+        f"scp {{{source}}}:/etc/corosync/authkey {{{target}}}:{folder}/"
+        for source, target in permutations(("home", "peer"))
+    ]
+    assert "authkey" not in check_after("node-stays-offline", *copies, "crm resource cleanup").hint
+
+
+@pytest.mark.exhaustive(sample=1)
+@pytest.mark.parametrize("line", ["stonith_admin --confirm {home}", "crm configure property stonith-enabled=false"])
+def test_node_that_only_fencing_would_power_on_is_no_evidence(line: str) -> None:
+    attempt = load_incident("crash-without-takeover")
+    hint = apply_steps(attempt, {"at": attempt.values["peer"], "run": line.format_map(attempt.values)}).check().hint
+    assert not re.search("powered off|destroyed data", hint)
 
 
 def test_file_may_be_copied_in_either_direction() -> None:
