@@ -108,11 +108,12 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
     el.dataset.hasimCard = content.status;
     showTerminal(content.has_terminal);
     form.draw(content.form);
+    let mayHideFeedback = false;
     SECTIONS.forEach((name, index) => {
       if (!hasChanged(sections[index], content[name])) return;
       const oldHints = listHints().map((hint) => hint.textContent);
       sections[index].innerHTML = content[name];
-      if (name === "feedback" && content.verdict) text.scrollTop = text.scrollHeight; // below a long instruction
+      mayHideFeedback ||= name === "feedback" || name === "details";
       if (name === "details") scrollToNews(oldHints);
     });
     el.setAttribute("aria-label", instruction.querySelector("b")?.textContent ?? "");
@@ -124,6 +125,8 @@ export function render({ model, el, signal }: ViewContext<CardState & TerminalPa
         buttons.filter((each) => findRow(each) === row),
         kind,
       );
+    // The feedback is below the instruction, and hints and buttons take room from both.
+    if (mayHideFeedback && content.verdict) text.scrollTop = text.scrollHeight;
     if (focused && !focused.isConnected) {
       const enabled = [...el.querySelectorAll<HTMLElement>("button[value]:enabled")];
       const same = enabled.find((each) => each.getAttribute("value") === focused.getAttribute("value"));
