@@ -8,18 +8,15 @@ import os
 from collections import deque
 from collections.abc import Callable, Sequence
 from functools import lru_cache, wraps
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from weakref import WeakKeyDictionary
-
-if TYPE_CHECKING:
-    from functools import _lru_cache_wrapper
 
 CACHES_ARE_ON: Final = os.environ.get("HASIM_CACHES") != "off"
 """Tests set the variable for a whole process, so that no call has to look at the switch."""
 _IDENTITY_CACHES: WeakKeyDictionary[Callable[..., Any], dict[int, Any]] = WeakKeyDictionary()
 
 
-def cache_by_value[Value](maxsize: int) -> Callable[[Callable[..., Value]], _lru_cache_wrapper[Value]]:
+def cache_by_value[Value](maxsize: int) -> Callable[[Callable[..., Value]], Callable[..., Value]]:
     """Memoize a pure function of hashable arguments, as :func:`functools.lru_cache` does."""
     return lru_cache(maxsize if CACHES_ARE_ON else 0)
 

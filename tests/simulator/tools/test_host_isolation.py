@@ -22,6 +22,8 @@ HOST_MODULES = {
     "course/lessons/saved_lessons.py",  # Reads the learner's notebooks, for the launcher and the index.
     *("course/authoring/build.py", "course/authoring/compiler.py"),  # Build the source that the instructor names.
     "data/__init__.py",  # Reads only the package's own data files, which the audit below verifies.
+    "course/grading/records.py",
+    "util/caching.py",  # It reads one environment variable.
 }
 """The modules outside `UPPER_LAYERS` that are allowed to access the host."""
 UPPER_LAYERS = {"cli", "lab", "plotting", "views"}
