@@ -82,7 +82,7 @@ class RepairDiagnoser:
             return self._describe_unfinished(ends)  # The solution itself has shown that they are what is missing.
         finished = progress.finish(self._session, progress.named) if progress.named or ends else self._session
         if self._find_unmet(finished) is None:
-            return self._describe_unfinished(ends)
+            return [*self._describe_unfinished(ends), *self._describe_coming_harm(finished)]
         is_better = self._count_met(finished) > self._count_met(self._session)
         if not progress.has_begun and not is_better:  # Those steps would lead nowhere.
             return self._describe_obstacle(self._session, [], default)
@@ -114,6 +114,11 @@ class RepairDiagnoser:
     def _describe_unfinished(self, ends: Sequence[LooseEnd]) -> list[str]:
         missing = describe_loose_ends(ends, self._lang) or [self._translate("no_effect_yet")]
         return [self._translate("unfinished"), *missing]
+
+    def _describe_coming_harm(self, finished: Session) -> list[str]:
+        """Warn if a repair that differs from the solution would be rejected once it is `finished`."""
+        harm = self._describe_harm(finished) if self._progress.deviations else ""
+        return [self._translate("would_harm"), harm] if harm else []
 
     def _translate(self, key: str, **fields: object) -> str:
         return translate(f"repair.{key}", self._lang, **fields)

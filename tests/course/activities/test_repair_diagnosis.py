@@ -256,3 +256,10 @@ def test_student_copy_names_only_steps_that_help() -> None:
 
 def test_incident_of_an_exam_is_not_diagnosed() -> None:
     assert not apply_steps(load_task("exam/find"), "crm resource cleanup").check().is_diagnosed
+
+
+def test_unfinished_repair_that_would_do_harm_says_so() -> None:
+    edit = r"sed -i 's/two_node: 1/two_node: 1\n    wait_for_all: 0/' /etc/corosync/corosync.conf"
+    attempt = load_incident("alone-after-blackout")
+    (node,) = (name for name, machine in attempt.session.world.machines.items() if machine.on)
+    assert translate("repair.would_harm", "en") in apply_steps(attempt, {"at": node, "run": edit}).check().hint

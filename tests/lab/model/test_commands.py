@@ -13,7 +13,7 @@ primitive two ocf:pacemaker:Stateful
 clone two-clone two meta promotable=true
 property stonith-enabled=false no-quorum-policy=ignore
 """
-CHOSEN = {"node": "node1", "value": "3", "name": "priority-fencing-delay", "operation": "monitor_10000"}
+CHOSEN = {"node": "node1", "value": "3", "name": "migration-limit", "operation": "monitor_10000"}
 TARGETS = {"node": "node2", "resource": "one", "cluster": ""}
 KINDS = {kind: [get_verb(name) for name in split_toml("verbs") if name.startswith(f"{kind}.")] for kind in TARGETS}
 CASES = [(kind, command) for kind, table in KINDS.items() for command in table]
