@@ -604,7 +604,7 @@
     & .hasim-resource-role { padding: 0 .15em; }
     & .hasim-restriction { padding: 0; }
     & > .hasim-node-header { font-size: calc(max(var(--hasim-text-scale), .8) * 1em); font-stretch: semi-condensed; }
-    & > .hasim-node-header > .hasim-node-name { font-size: min(1em, var(--hasim-title-scale) / max(var(--hasim-text-scale), .8) * 1em); }
+    & > .hasim-node-header > .hasim-node-name { font-size: min(1em, var(--hasim-title-scale, 1) / max(var(--hasim-text-scale), .8) * 1em); }
     & > .hasim-node-body { font-size: calc(var(--hasim-text-scale) * 1em); }
     & > .hasim-node-footer { font-size: calc(var(--hasim-text-scale) * var(--hasim-small-text)); }
   }
