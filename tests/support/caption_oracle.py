@@ -13,6 +13,7 @@ from hasim.simulator.stack import World
 from hasim.views.animation import ClusterAnimation, build_animation
 from hasim.views.captions.headline import compose_headline
 from hasim.views.captions.narrative import build_narrative
+from hasim.views.captions.subjects import rank_result
 from tests.support.claim_evidence import Evidence
 
 MAX_WIDTH = 140
@@ -33,7 +34,11 @@ def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterA
     headline = compose_headline(build_narrative(before, steps), lang)
     assert headline.text in ("", animation.summary)
     assert len(SENTENCE_END.findall(headline.text.removesuffix(headline.reason))) <= 2, headline.text
-    for sentence in (headline.causes, headline.results):
+    # The results about the subjects lead. Within each rank, the order is that of time.
+    ranked = {}
+    for result in headline.results:
+        ranked.setdefault(rank_result(result, headline.subjects), []).append(result)
+    for sentence in (headline.causes, *ranked.values()):
         assert list(sentence) == sorted(sentence, key=lambda caption: caption.time), headline.text
     Evidence(before, steps).check(animation, headline)
     return animation
