@@ -178,7 +178,8 @@ def _choose_layout(full: Headline, episode: Narrative, lang: str, *, has_obstacl
     """
     starts = [claim for claim in episode.claims if claim.key in START_KEYS]
     candidates: dict[_Flaws, Headline] = {}
-    wordings = (full.results, unify_moves(full.results))
+    unified = unify_moves(full.results)
+    wordings = [unified] if unified == list(full.results) else [full.results, unified]
     reasons = dict.fromkeys((full.reason, ""))  # With the reason, if there is one, and without it.
     contexts = [(layout, frozenset[str]()) for layout in _LAYOUTS]
     if len(full.subjects) == 1:
