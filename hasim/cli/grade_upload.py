@@ -116,9 +116,13 @@ class Upload:
         if not written:
             return None
         lang = self._options.lang
-        changed, deleted = compare_rows(saved, written)
+        changed, missing = compare_rows(saved, written)
         added, _ = compare_rows(changed, self._table)
-        deleted = [] if changed else list(filter(self._is_sent, deleted))
+        # A row that was only changed still has its learner's ID, in whichever column.
+        changed_cells = {cell for row in changed for cell in row}
+        deleted = [row for row in missing if self._get_user(row) not in changed_cells]
+        if self._rows:  # Otherwise, this run has no upload, and a later one may send any of them.
+            deleted = list(filter(self._is_sent, deleted))
         edits = [translate("regrade.row", lang, row=format_cells(row)) for row in added]
         edits += [translate("regrade.deleted", lang, row=format_cells(row)) for row in deleted]
         self._repeated_count = sum(map(self._is_sent, written))
@@ -126,8 +130,12 @@ class Upload:
 
     def _is_sent(self, row: Row) -> bool:
         """Return whether the new file has the learner in a row of an earlier one."""
+        return any(self._get_user(row) == sent.entry.cells[self._roster.user_column] for sent in self._sent)
+
+    def _get_user(self, row: Row) -> str:
+        """Return the ID in a row of an upload."""
         column = self._layout.before.index(self._roster.user_column) if self._layout else 0
-        return any(row[column : column + 1] == [sent.entry.cells[self._roster.user_column]] for sent in self._sent)
+        return row[column] if column < len(row) else ""
 
     def print_result(self) -> None:
         """Print the next step, or why there is no file, and whose marks differ from their grades."""

@@ -203,6 +203,23 @@ def test_a_row_that_was_deleted_from_the_upload_does_not_return() -> None:
     check_loss('the deletion of the row "Kim, Bo, 102')
 
 
+@pytest.mark.parametrize("mark", ["7.00", "10.00"], ids=["own mark", "the next grade"])
+def test_a_deleted_row_is_noticed_beside_a_changed_one(mark: str) -> None:
+    grade()
+    heading, maximum, ann, _ = read_csv("grades-upload.csv")
+    write_csv("grades-upload.csv", [heading, maximum, [*ann[:-1], mark]])
+    assert 'the deletion of the row "Lee' not in grade("late")[1]
+    check_loss('the deletion of the row "Kim, Bo, 102', "late")
+
+
+def test_a_deleted_row_outlasts_a_run_without_an_upload() -> None:
+    grade()
+    write_csv("grades-upload.csv", read_csv("grades-upload.csv")[:-1])
+    hand_in("stray/work.jsonl", 0)
+    assert "grades-upload.csv is not from this run" in grade("stray")[1]
+    check_loss('the deletion of the row "Kim, Bo, 102')
+
+
 def test_an_edited_file_is_not_removed() -> None:
     grade()
     for path in ("grades-upload.csv", "grades-feedback/Diaz_Cy.html"):
