@@ -28,7 +28,7 @@ _CANVAS_ASSIGNMENT = re.compile(r"(?P<title>.+) \(\d+\)")
 _MOODLE_NUMBER = re.compile(r"(\d+([.,]\d+)?)?")
 _MOODLE_CHANGEABLE = "Grade can be changed"
 _MOODLE_NO = ("no", "いいえ", "nein", "non", "não", "nee", "nej", "nei", "nie", "ne", "ei", "нет", "否", "아니오")
-"""In any other language, a locked learner is sent, and Moodle skips the row."""
+"""In any other language, a locked learner is sent, and Moodle skips the row, as the next step says."""
 
 
 class NoUploadError(ValueError):

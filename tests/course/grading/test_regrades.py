@@ -324,6 +324,14 @@ def test_moodle_gets_no_locked_learner_and_a_date_that_it_parses(heading: str, y
     assert 'tick "Allow updating' in grade()[1]
 
 
+def test_a_lock_in_an_unknown_language_is_left_to_moodle() -> None:
+    heading = ["Identifier", "Full name", "Grade", "Maximum grade", "Módosítható", "Last modified (grade)"]
+    rows = [["Participant 11", "Ann Lee", "", "12", "Igen", "-"], ["Participant 12", "Bo Kim", "", "12", "Nem", "-"]]
+    write_csv("roster.csv", [heading, *rows])
+    assert "Moodle skips a learner whose grade is locked" in grade()[1]
+    assert [row[1] for row in read_csv("grades-upload.csv")[1:]] == ["Ann Lee", "Bo Kim"]
+
+
 @pytest.mark.parametrize("name", ["=Lee+Ann", "@Lee, Ann", '="=Lee Ann"', "－Lee Ann"])
 def test_a_name_stays_text_in_the_upload(name: str) -> None:
     write_canvas((name, 101, ""), BO)
