@@ -3,7 +3,6 @@
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import lru_cache
 from html import escape
 from itertools import chain
 from math import nan
@@ -38,6 +37,7 @@ from hasim.plotting._marks import (
     format_gid,
 )
 from hasim.plotting._svg import BaselineText, Fragment, FragmentWriter, SvgFigure, TooltipPatch
+from hasim.util.caching import cache_by_value
 
 _REPEATED_GIDS: Final = ("outage:", "failcount:", "role:", "client:", "lane")
 """The boxes that never overlap others of their z-order, so that the order of drawing does not matter."""
@@ -216,7 +216,7 @@ class _Canvas:
         self.writer = FragmentWriter(*bounds[2:])
 
 
-_get_canvas: Final = lru_cache(maxsize=8)(_Canvas)
+_get_canvas: Final = cache_by_value(maxsize=8)(_Canvas)
 
 
 def _add_fragments(canvas: _Canvas, visibilities: dict[Mark, tuple[bool, ...]]) -> list[Artist]:
@@ -228,7 +228,7 @@ def _add_fragments(canvas: _Canvas, visibilities: dict[Mark, tuple[bool, ...]]) 
     return [canvas.ax.add_artist(Fragment("".join(elements), zorder)) for zorder, elements in layers.items()]
 
 
-@lru_cache(maxsize=2048)  # The Board reuses its Axes for each step, and most marks stay or come back.
+@cache_by_value(maxsize=2048)  # The Board reuses its Axes for each step, and most marks stay or come back.
 def _write_mark(canvas: _Canvas, mark: Mark) -> tuple[float, str]:
     """Return the z-order and the SVG elements of a mark."""
     artist = _reuse_artist(canvas.ax, _remove_position(mark), canvas.em)
@@ -236,7 +236,7 @@ def _write_mark(canvas: _Canvas, mark: Mark) -> tuple[float, str]:
     return artist.get_zorder(), canvas.writer.write(artist)
 
 
-@lru_cache(maxsize=512)  # A new column or row moves most marks, but few change their look.
+@cache_by_value(maxsize=512)  # A new column or row moves most marks, but few change their look.
 def _reuse_artist(ax: Axes, look: Mark, em: float) -> Artist:
     """Return the artist that draws all marks of a look for an Axes, without being a part of it."""
     if isinstance(look, Edge | VertexLabel):

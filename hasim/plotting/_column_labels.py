@@ -6,12 +6,12 @@ wider than its column, and a run of one verb may share a caption. A page is that
 
 import re
 from collections.abc import Sequence
-from functools import lru_cache
 from itertools import groupby
 from math import inf
 from typing import Final, NamedTuple
 
 from hasim.plotting._time_chart import measure_label
+from hasim.util.caching import cache_by_value
 from hasim.views.timeline_labels import ColumnLabel, Wording
 
 _WORD_GAP_EM: Final = 0.45
@@ -43,7 +43,7 @@ class Caption(NamedTuple):
         return x - half, x + half
 
 
-@lru_cache(maxsize=1024)
+@cache_by_value(maxsize=1024)
 def _list_breaks(wording: Wording) -> list[Lines]:
     """Return the ways to write a wording in one or two lines, from the best."""
     verb_parts = _VERB_PART.findall(wording.verb)

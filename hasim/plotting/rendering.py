@@ -17,6 +17,7 @@ from threading import RLock
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from hasim.plotting.timeline_page import TimelinePage
+from hasim.util.caching import CACHES_ARE_ON
 from hasim.views.palette import LIGHT, Palette
 
 if TYPE_CHECKING:
@@ -160,7 +161,8 @@ def render_moments(
         figure.set_frameon(False)
         svg = render_svg(figure)
         _LAST_FIGURE.clear()
-        _LAST_FIGURE[cache_key] = figure
+        if CACHES_ARE_ON:
+            _LAST_FIGURE[cache_key] = figure
         alt_text = get_alt_text(figure)
     return _prepare_inline(svg), alt_text, pages
 

@@ -18,6 +18,7 @@ import pytest
 
 from hasim import Cluster, Session
 from hasim.core.cib import Element
+from hasim.lab import Board
 from hasim.session import SessionError
 from hasim.simulator.engine import EventRecord
 from hasim.util.caching import CACHES_ARE_ON, cache_by_identity, cache_by_value, make_recent_results
@@ -96,10 +97,17 @@ def create_session(random: Random) -> Session:
     return Session("two-servers", nodes=["node1", "node2", "node3"], configure=text) if text else Session("tutorial")
 
 
+def draw_plots(board: Board) -> str:
+    """Return the Board's plots as SVG."""
+    request = {"width": 640, "height": 245, "dark": False, "only": "", "version": 0, "page": None}
+    return board.view.plots.create_reply(request)["svg"]
+
+
 def play(seed: int) -> dict[str, str]:
     """Return all that a random session prints and reports after each action."""
     random = Random(seed)
     session = create_session(random)
+    board = Board(session, autosave=False)
     told = {}
     for number in range(ACTIONS_PER_SESSION):
         act_at_random(random, session)
@@ -107,6 +115,7 @@ def play(seed: int) -> dict[str, str]:
         told[f"output {number}"] = "".join(str(step.result) for step in session.history)
         told[f"diagram {number}"] = repr(build_cluster_view(session).resources)
         told[f"timeline {number}"] = repr(build_blocks(session.replay.timeline()))
+        told[f"plots {number}"] = draw_plots(board)
     return told
 
 

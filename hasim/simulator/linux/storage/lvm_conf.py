@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final
+
+from hasim.util.caching import cache_by_value
 
 if TYPE_CHECKING:
     from hasim.simulator.linux.machine import Machine
@@ -67,7 +68,7 @@ def _read_text(machine: Machine) -> str:
     return machine.files.read(PATH) if machine.files.is_file(PATH) else ""
 
 
-@lru_cache(maxsize=8)
+@cache_by_value(maxsize=8)
 def _parse_conf(text: str) -> LvmConf:
     """Parse as ``dm_config_parse`` does: sections with the same name are merged, and the last value wins."""
     conf = LvmConf()
