@@ -44,6 +44,9 @@ QUERIES: dict[str, Callable[[Session], Any]] = {
     "constraint_graph": Session.constraint_graph,
     "transition_graph": Session.transition_graph,
     "diagnose": Session.diagnose,
+    "why": lambda session: [session.why(resource.id) for resource in session.resources[:2]],
+    "status": Session.status,
+    "to_dataframe": Session.to_dataframe,
     "dumps": Session.dumps,
 }
 
