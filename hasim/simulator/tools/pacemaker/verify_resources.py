@@ -1,5 +1,6 @@
-"""The crm_verify checks for settings that contradict a resource's kind, with the messages of Pacemaker 2.1.5.
+"""The crm_verify checks for settings that contradict a resource's kind.
 
+The messages are those of each release, but 3.0 has the function names of 2.1.5.
 The real program repeats a message whenever it reads the setting again. Here, each appears once for each instance.
 """
 
@@ -23,6 +24,12 @@ _IGNORED_NODE_MAX = {
     Dialect.V1_1: "Anonymous clones ({id}) may only support one copy per node",
     Dialect.V2_1: "Ignoring promoted-max " + _ONE_PER_NODE,  # This release names the wrong option.
     Dialect.V3_0: "Ignoring clone-node-max of {count} " + _ONE_PER_NODE,
+}
+_TO_STOP = "to 'stop' because 'fence' is not valid when fencing is disabled"
+_CANNOT_FENCE = {
+    Dialect.V1_1: "Specifying on_fail=fence and stonith-enabled=false makes no sense",
+    Dialect.V2_1: "Resetting 'on-fail' for operation '{id}_{task}_{interval}' " + _TO_STOP,
+    Dialect.V3_0: "Resetting 'on-fail' for {task} of {id} " + _TO_STOP,
 }
 
 
@@ -67,9 +74,13 @@ def _check_meta(resource: Resource, dialect: Dialect) -> Iterator[Issue]:
     role = meta.get("target-role")
     if Role.parse(role) in (Role.PROMOTED, Role.UNPROMOTED) and not resource.top.promotable and not resource.bundle:
         text = f"Ignoring 'target-role' for {resource.id} because '{role}' only makes sense for promotable clones"
+        if dialect.uses_legacy_messages:
+            text = f"{resource.id} is not part of a master/slave resource, a target-role of '{role}' makes no sense"
         yield "get_target_role", "error", text
     if meta.get("requires") == "unfencing" and not resource.cluster.options.fencing_enabled:
         text = f'Resetting "requires" for {resource.id} to "quorum" because fencing is disabled'
+        if dialect.uses_legacy_messages:
+            text = f"{resource.id} requires (un)fencing but fencing is disabled"
         yield "unpack_requires", "warning", text
     if (parse_integer(meta.get("migration-threshold")) or 0) < 0 and not dialect.uses_legacy_messages:
         yield "pe__unpack_resource", "warning", "migration-threshold must be non-negative, using 1 instead"
@@ -87,7 +98,11 @@ def check_operations(decision: Decision, dialect: Dialect) -> Iterator[Issue]:
     for resource in dict.fromkeys(considered.values()):
         for operation in resource.operations:
             name = operation.get("name")
-            if name in NEVER_RECURRING and parse_duration(operation.get("interval")) > 0:
+            if name not in NEVER_RECURRING or parse_duration(operation.get("interval")) <= 0:
+                continue
+            if dialect.uses_legacy_messages:  # The typo is in the real message.
+                yield "RecurringOp", "error", f"Invalid recurring action {operation.id} wth name: '{name}'"
+            else:
                 text = f"Ignoring {operation.id} because {name} action cannot be recurring"
                 yield "is_recurring_history", "error", text
 
@@ -95,13 +110,13 @@ def check_operations(decision: Decision, dialect: Dialect) -> Iterator[Issue]:
 def _check_on_fail(resource: Primitive, task: str, interval: int, dialect: Dialect) -> Iterator[Issue]:
     options = read_op_options(resource, task, interval)
     value = options.get("on-fail", "").lower()
-    invalid_for_stop = ("standby",) if dialect.uses_legacy_messages else ("standby", "demote", "stop")
     is_promoted_monitor = task == "monitor" and interval > 0 and Role.parse(options.get("role")) is Role.PROMOTED
     reset = f"Resetting 'on-fail' for {resource.id} {task} action to default value because '{value}' is not allowed for"
-    if task == "stop" and value in invalid_for_stop:
+    if task == "stop" and value == "standby" and dialect.uses_legacy_messages:
+        yield "unpack_operation_on_fail", "error", f"on-fail=standby is not allowed for stop actions: {resource.id}"
+    elif task == "stop" and value in ("standby", "demote", "stop") and not dialect.uses_legacy_messages:
         yield "unpack_operation_on_fail", "error", f"{reset} stop"
     elif value == "demote" and task != "promote" and not is_promoted_monitor:
         yield "unpack_operation_on_fail", "error", f"{reset} it"
     elif value == "fence" and not resource.cluster.options.fencing_enabled:
-        text = f"Resetting 'on-fail' for operation '{resource.id}_{task}_{interval}' to 'stop'"
-        yield "unpack_operation", "error", f"{text} because 'fence' is not valid when fencing is disabled"
+        yield "unpack_operation", "error", _CANNOT_FENCE[dialect].format(id=resource.id, task=task, interval=interval)

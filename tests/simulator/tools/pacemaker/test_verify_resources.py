@@ -41,6 +41,25 @@ def test_contradiction_is_reported(text, message):
     assert message in result.stderr
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("dialect", "text", "message"),
+    [
+        ("1.1", "op stop interval=0 on-fail=standby", "on-fail=standby is not allowed for stop actions: a"),
+        ("1.1", "op stop interval=0 on-fail=stop", ""),
+        ("1.1", "op monitor interval=10 on-fail=fence", "Specifying on_fail=fence and stonith-enabled=false"),
+        ("1.1", "op start interval=10", "RecurringOp:\tInvalid recurring action a-start-10 wth name: 'start'"),
+        ("1.1", "meta target-role=Master", "a is not part of a master/slave resource, a target-role of 'Master'"),
+        ("1.1", "meta requires=unfencing", "a requires (un)fencing but fencing is disabled"),
+        ("3.0", "op monitor interval=10 on-fail=fence", "Resetting 'on-fail' for monitor of a to 'stop' because"),
+    ],
+)
+def test_other_releases_have_their_own_wording(dialect, text, message):
+    result = create(f"{DUMMY} {text}", dialect).run("node1", "crm_verify -LVV")
+    assert result.exit == (78 if message else 0)
+    assert message in result.stderr
+
+
 @pytest.mark.differential
 @pytest.mark.parametrize("text", CASES)
 def test_messages_match_the_real_program(text):
