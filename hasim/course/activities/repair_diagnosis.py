@@ -18,9 +18,7 @@ from hasim.course.activities.clues import FindingReader
 from hasim.course.activities.goal import Goal
 from hasim.course.activities.loose_ends import LooseEnd, describe_loose_ends
 from hasim.course.activities.repair_progress import RepairProgress
-from hasim.course.activities.site_settings import (
-    SiteSetting,
-)
+from hasim.course.activities.site_settings import SiteSetting
 from hasim.explain.live.refusals import describe_refusal
 from hasim.i18n import join_sentences, translate
 from hasim.session import Session, SessionError
@@ -97,12 +95,14 @@ class RepairDiagnoser:
         progress = self._progress
         if not progress.sample.steps:  # A student copy has no solution.
             return self._describe_unfinished(ends) if ends else [default]
+        # Without a setting to blame, it may be the order of the steps that makes the rest of the solution fail.
+        is_to_blame = progress.deviations or not any(setting.is_lasting for setting in progress.hidden)
+        if ends and not is_to_blame:
+            return self._describe_unfinished(ends)
         whole = finished
         if progress.hidden or not progress.has_begun:
             whole = progress.finish(finished, progress.sample.settings, done=progress.named)
         unmet = self._find_unmet(whole)
-        # Without a setting to blame, it may be the order of the steps that makes the rest of the solution fail.
-        is_to_blame = progress.deviations or not any(setting.is_lasting for setting in progress.hidden)
         if unmet and is_to_blame and progress.is_repaired(whole):
             return [*self._describe_mistake(unmet, whole), *describe_loose_ends(progress.list_unedited(), self._lang)]
         if ends:
@@ -116,8 +116,8 @@ class RepairDiagnoser:
         return [self._translate("unfinished"), *missing]
 
     def _describe_coming_harm(self, finished: Session) -> list[str]:
-        """Warn if a repair that differs from the solution would be rejected once it is `finished`."""
-        harm = self._describe_harm(finished) if self._progress.deviations else ""
+        """Warn if a repair that still differs from the solution when it is `finished` would be rejected."""
+        harm = self._describe_harm(finished) if self._progress.has_deviations_on(finished) else ""
         return [self._translate("would_harm"), harm] if harm else []
 
     def _translate(self, key: str, **fields: object) -> str:

@@ -11,6 +11,7 @@ from typing import Any, Final
 from hasim.core.cib.secrets import mask_text
 from hasim.course.activities import loose_ends, slips
 from hasim.course.activities.diagnosis import MAX_COMMANDS
+from hasim.course.activities.interventions import is_file_edit, is_local_edit
 from hasim.course.activities.loose_ends import LooseEnd
 from hasim.course.activities.sample_repair import RepairStep, SampleRepair
 from hasim.course.activities.site_settings import (
@@ -21,8 +22,6 @@ from hasim.course.activities.site_settings import (
     list_changed_settings,
     read_site_settings,
 )
-from hasim.course.goals.log_answers import read_answer
-from hasim.course.solutions import is_wait
 from hasim.explain.live.attempts import Attempt, PastCommand, classify_attempts
 from hasim.explain.live.changing_commands import find_change
 from hasim.explain.live.refusals import list_names
@@ -32,7 +31,6 @@ from hasim.replay.sandbox import Sandbox, simulate
 from hasim.session import Session
 from hasim.simulator.stack.status.records import OperationRecord
 from hasim.simulator.stack.world import World
-from hasim.simulator.tools.runtime.program_runs import ProgramRun
 
 MAX_AIMED_REMOVALS: Final = 3
 """Whoever removes more files than this has not singled one of them out."""
@@ -143,7 +141,7 @@ class RepairProgress:
     @cached_property
     def _idle_edits(self) -> list[RunAction]:
         """The latest commands that were meant to change something on their machine, but did not."""
-        edits = [command for command in self._commands if any(map(_is_local_edit, command[2].programs))]
+        edits = [command for command in self._commands if any(map(is_local_edit, command[2].programs))]
         return [action for before, action, step in edits[-MAX_COMMANDS:] if not self._has_edited(before, step.world)]
 
     @cached_property
@@ -189,7 +187,7 @@ class RepairProgress:
 
     def find_idle_edit(self) -> RunAction | None:
         """Return the latest edit of a file, if it has changed nothing, as when a pattern does not match."""
-        edits = [action for _, action, step in self._commands if any(map(_is_file_edit, step.programs))]
+        edits = [action for _, action, step in self._commands if any(map(is_file_edit, step.programs))]
         if not edits or self._misplaced:
             return None
         # The same line may have been right for another node.
@@ -313,22 +311,15 @@ class RepairProgress:
             return False
         return not any(setting in done or self._is_edited(setting) for setting in own if setting.is_lasting)
 
+    def has_deviations_on(self, copy: Session) -> bool:
+        """Return whether one of the `deviations` remains on a copy. A step of the solution may have replaced it."""
+        settings = read_site_settings(copy.world)
+        return any(settings.get(own) != self.sample.solved.get(own) for own in self.deviations)
+
     def is_repaired(self, copy: Session) -> bool:
         """Return whether the solution's commands for the untouched causes have worked on a copy."""
         settings = read_site_settings(copy.world)
         return all(settings.get(setting) != self.sample.start.get(setting) for setting in self.hidden)
-
-
-def has_intervened(session: Session) -> bool:
-    """Return whether a learner has tried to change anything, as opposed to looking, waiting, and answering."""
-    for step in session.history:
-        if not isinstance(step.input.action, RunAction):
-            if not is_wait(step.input.to_json()):
-                return True
-        elif any(each.has_intervened or find_change(each) or _is_local_edit(each) for each in step.programs):
-            if not read_answer([step]):
-                return True
-    return False
 
 
 def _list_changed_items(before: object, after: object) -> set[object]:
@@ -337,20 +328,6 @@ def _list_changed_items(before: object, after: object) -> set[object]:
         return set(before ^ after)
     old, new = (set(each.text.splitlines()) if isinstance(each, FileVersion) else set() for each in (before, after))
     return {words[0] for line in old ^ new if (words := line.strip(" \t#").split())}
-
-
-def _is_file_edit(program: ProgramRun) -> bool:
-    """Return whether a program was meant to edit or remove a file whose content is among the settings."""
-    is_in_place = program.name == "sed" and any(word.startswith(("-i", "--in-place")) for word in program.arguments)
-    is_setting = any(word.startswith("/etc/") for word in program.arguments)
-    return is_setting and (is_in_place or program.name in ("rm", "mv"))
-
-
-def _is_local_edit(program: ProgramRun) -> bool:
-    """Return whether a program was meant to change its own machine."""
-    change = find_change(program)
-    is_unmasking = program.name == "systemctl" and "unmask" in program.arguments
-    return bool(change and change.is_local) or is_unmasking or _is_file_edit(program)
 
 
 def _apply_inputs(session: Session, inputs: Sequence[dict[str, Any]]) -> Session:

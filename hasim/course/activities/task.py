@@ -318,12 +318,14 @@ class Task:
 
     def _diagnose_repair(self, result: ExerciseResult, session: Session, lang: str) -> ExerciseResult:
         """Return the result of an incident with a hint about the learner's changes, if there are any."""
-        from hasim.course.activities.repair_diagnosis import RepairDiagnoser  # Not needed for the first cluster view.
-        from hasim.course.activities.repair_progress import RepairProgress, has_intervened
-        from hasim.course.activities.sample_repair import SampleRepair
+        from hasim.course.activities.interventions import has_intervened  # Not needed for the first cluster view.
 
         if not has_intervened(session) or describe_stray_copy(session, lang):
             return result
+        from hasim.course.activities.repair_diagnosis import RepairDiagnoser  # Not needed before the first change.
+        from hasim.course.activities.repair_progress import RepairProgress
+        from hasim.course.activities.sample_repair import SampleRepair
+
         if not self._samples or self._samples[0].session.replay.initial_world is not session.replay.initial_world:
             self._samples[:] = [SampleRepair(fork_at_start(session), self.list_solution())]
         progress = RepairProgress(session, self._samples[0], has_one_cause=len(self.variant.get("causes", ())) == 1)

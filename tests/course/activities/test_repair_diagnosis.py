@@ -10,6 +10,7 @@ import pytest
 
 from hasim.course import ExerciseResult, TaskAttempt, load_incident, load_task
 from hasim.course.activities.sample_repair import SampleRepair
+from hasim.course.activities.task import Task
 from hasim.course.lessons.selections import list_incident_ids
 from hasim.course.variants import omit_keys
 from hasim.i18n import translate
@@ -263,3 +264,9 @@ def test_unfinished_repair_that_would_do_harm_says_so() -> None:
     attempt = load_incident("alone-after-blackout")
     (node,) = (name for name, machine in attempt.session.world.machines.items() if machine.on)
     assert translate("repair.would_harm", "en") in apply_steps(attempt, {"at": node, "run": edit}).check().hint
+
+
+def test_deviation_that_the_rest_of_the_repair_replaces_is_not_tested_for_harm(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Task, "_describe_harm", lambda *_, **__: pytest.fail("The slow test for harm has run."))
+    result = check_after("stopped-one-lost-all", "crm configure delete link-checker-placement")
+    assert "no other constraint has taken its place" in result.hint
