@@ -270,3 +270,16 @@ def test_deviation_that_the_rest_of_the_repair_replaces_is_not_tested_for_harm(m
     monkeypatch.setattr(Task, "_describe_harm", lambda *_, **__: pytest.fail("The slow test for harm has run."))
     result = check_after("stopped-one-lost-all", "crm configure delete link-checker-placement")
     assert "no other constraint has taken its place" in result.hint
+
+
+@pytest.mark.parametrize("name", ["whole-group-down", "standby-falls-behind", "one-disk-is-idle"])
+def test_service_on_both_sides_of_a_split_is_not_available_from_one_node(name: str) -> None:
+    attempt = load_incident(name)
+    attempt.solve()
+    session, goal = attempt.session, attempt.exercise.goals[0]
+    assert goal.is_met(session)
+    session.configure(fencing=False)
+    session.partition(*([node] for node in session.nodes))
+    session.wait(120)
+    assert len(session.running()[attempt.values["vip"]]) == 2
+    assert not goal.is_met(session)
