@@ -324,12 +324,16 @@ class TestDemos:
         assert plot.bounding_box() == before
         assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
 
-    def test_crowded_card_leaves_room_for_the_placement_of_three_nodes(self, notebook: Any) -> None:
+    @pytest.mark.parametrize(("lang", "title"), [("en", "Placement"), ("ja", "リソース配置")])
+    def test_crowded_card_takes_no_room_from_the_plots(self, lang: str, title: str, notebook: Any) -> None:
         notebook.page.set_viewport_size(PROJECTOR)
-        open_demo(notebook, "17-watchdog", "en")
+        open_demo(notebook, "17-watchdog", lang)
+        press_and_wait(notebook.page, "PageDown", "board.controller.lecture.position")
+        plot = notebook.page.locator(f".hasim-fullscreen {browser.PLOT}")
+        before = plot.bounding_box()
         assert present_remaining_scenes(notebook, "17-watchdog-placement") == []
-        notebook.page.wait_for_selector(f".hasim-fullscreen {browser.PLOT}")
-        assert "Placement" in notebook.page.evaluate(LIST_PLOT_TEXTS)
+        assert plot.bounding_box() == before
+        assert title in notebook.page.evaluate(LIST_PLOT_TEXTS)
 
     @pytest.mark.parametrize("name", ["07-quorum", "08-fencing"])
     @pytest.mark.parametrize("lang", ["en", "ja"])

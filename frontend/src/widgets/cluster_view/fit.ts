@@ -8,6 +8,8 @@ type Reduction = string | number;
 
 /** These keep all content, except for the helpers and the icons. */
 const CONDENSING: Reduction[] = ["crowded", "condensed"];
+/** The last resort before the cards grow, which would move the plots in the middle of a step. */
+const SQUEEZING: Reduction = "squeezed";
 const SHRINKING = [0.9, 0.8, 0.7, 0.6];
 /** These keep the name of every resource. */
 const ABRIDGING: Reduction[] = ["plain", "ungrouped", ...SHRINKING];
@@ -76,7 +78,8 @@ export function createFitter(diagram: HTMLElement, { size, isTight }: Layout) {
   return {
     /** Put the resources of full cards side by side. Return the height in em that a card still needs, or 0. */
     condense() {
-      full = reduce(full, isTight ? [CONDENSING.join(" ")] : CONDENSING); // its resources are side by side already
+      // A tight diagram has its resources side by side already, and its cards cannot grow.
+      full = reduce(full, isTight ? [CONDENSING.join(" ")] : [...CONDENSING, SQUEEZING]);
       return Math.max(0, ...full.map((card) => card.scrollHeight + CARD_EDGE_PX)) / size;
     },
 

@@ -127,7 +127,7 @@ export function createRenderer(viewport: HTMLElement) {
     if (previous && key === shownKey) return; // most clock ticks change nothing
     shownKey = key;
     let diagram = createDiagram(context, layout);
-    const cache = layout.isTight ? fitCache : null; // other cards take at most three steps, and may still grow
+    const cache = layout.isTight ? fitCache : null; // other cards take at most four steps, and may still grow
     cache?.restore(diagram);
     const [focused, expanded] = [":focus", "[aria-expanded]"].map(
       (selector) => viewport.querySelector<HTMLElement>(selector)?.dataset.hasimSelection,

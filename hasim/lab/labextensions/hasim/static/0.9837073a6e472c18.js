@@ -596,6 +596,11 @@
   }
 
   /* What a full card gives up, in the order of fit.ts. A resource that is \`named\` always keeps its name. */
+  & .hasim-node.squeezed {
+    &, & > .hasim-node-footer { gap: 0; }
+    & .hasim-countdown::before { width: 1em; height: 1em; }
+    &.fencing > * > .hasim-node-state { display: none; } /* a fact on the card says the same */
+  }
   & .bare .hasim-detail, & .bare .hasim-previous-node, & .bare.fencing > * > .hasim-node-state { display: none; }
   & .plain {
     & .hasim-fact.idle { display: none; }
