@@ -36,6 +36,7 @@ from hasim.plotting._time_chart import (
     PADDING_EM,
     SYMBOL_EM,
     KeyEntry,
+    condense_key,
     format_total,
     measure_label,
     split_key,
@@ -574,7 +575,7 @@ def fit_charts(
 ) -> Key:
     """Place what fits into a height that some charts share. Return their key, which begins with `notes`.
 
-    The key uses the free width `title_gap` beside the title if that saves a row.
+    The key uses the free width `title_gap` beside the title, and then narrower gaps, if that saves a row.
     """
     variants = number_variants(state for chart in charts for state in chart.list_states())
     for chart in charts:
@@ -593,8 +594,8 @@ def fit_charts(
             entries += chart.list_legend() if legend else []
         omissions = max((chart.list_notes() for chart in charts), key=len)
         entries = list(dict.fromkeys([*notes, *omissions, *_sort_key(entries)]))
-        for gap in (0, title_gap):
-            beside_title, rest = split_key(entries, gap)
+        for spaced, gap in ((entries, 0), (entries, title_gap), (condense_key(entries), title_gap)):
+            beside_title, rest = split_key(spaced, gap)
             rows = charts[0].wrap_key(rest)
             if len(rows) <= row_count:
                 return Key(rows, beside_title)

@@ -41,7 +41,7 @@ PADDING_EM: Final = 0.3
 NAME_GAP_EM: Final = 0.5
 _FRAYED_EM: Final = 1.4
 SYMBOL_EM: Final = 1.1
-_MIN_BAR_EM, _SWATCH_EM, _KEY_GAP_EM = 0.15, 1.1, 0.8
+_MIN_BAR_EM, _SWATCH_EM, _KEY_GAP_EM, _NARROW_KEY_GAP_EM = 0.15, 1.1, 0.8, 0.5
 _MAX_SYMBOL_ROWS: Final = 4
 _SLIVER_SECONDS, _BRIEF_OUTAGE_SECONDS, _LONG_HISTORY_SECONDS = 1, 60, 7 * 86400
 
@@ -76,6 +76,7 @@ class KeyEntry(NamedTuple):
     style: StateStyle | None = None
     color: str | None = None
     gid: str = "key"
+    gap: float = _KEY_GAP_EM
 
     @property
     def width(self) -> float:
@@ -86,13 +87,18 @@ class KeyEntry(NamedTuple):
 SWATCH: Final = Rect(0, 0, _SWATCH_EM, 0.75)
 
 
+def condense_key(entries: Sequence[KeyEntry]) -> list[KeyEntry]:
+    """Return the entries with less space between them."""
+    return [entry._replace(gap=_NARROW_KEY_GAP_EM) for entry in entries]
+
+
 def split_key(entries: Sequence[KeyEntry], width: float) -> tuple[Sequence[KeyEntry], Sequence[KeyEntry]]:
     """Return the entries that fit into a width together, favoring the first, and the others."""
     fitting, others = [], []
     for entry in entries:
         if entry.width <= width:
             fitting.append(entry)
-            width -= entry.width + _KEY_GAP_EM
+            width -= entry.width + entry.gap
         else:
             others.append(entry)
     return fitting, others
@@ -336,7 +342,7 @@ class TimeChart:
         for entry in dict.fromkeys(entries):
             max_text_width = row_width - 2 if entry.swatch else row_width
             entry = entry._replace(text=shorten_text(entry.text, max_text_width, SMALL_FONT_SCALE))
-            fits_in_last_row = rows and sum(other.width + _KEY_GAP_EM for other in rows[-1]) + entry.width <= row_width
+            fits_in_last_row = rows and sum(other.width + other.gap for other in rows[-1]) + entry.width <= row_width
             if not fits_in_last_row:
                 rows.append([])
             rows[-1].append(entry)
@@ -358,5 +364,5 @@ class TimeChart:
                 x += entry.width
                 color = entry.color or self.palette.muted
                 marks.append(Label(x - measure_label(entry.text), y, entry.text, color, "left", gid=entry.gid))
-                x += _KEY_GAP_EM
+                x += entry.gap
         return marks

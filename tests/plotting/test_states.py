@@ -9,12 +9,15 @@ from matplotlib.colors import to_hex
 
 from hasim import Session, plot_placement
 from hasim.i18n.display import format_duration
+from hasim.lab import demo
 from hasim.plotting._time_chart import KeyEntry, split_key
 from hasim.plotting.comparison import plot_comparison
 from hasim.plotting.overview import plot_recent
 from hasim.plotting.rendering import CSS_DPI, open_figure
+from hasim.views.cluster_builder import build_cluster_view
 from hasim.views.palette import DARK, LIGHT, Palette
 from hasim.views.states import NODE_STATES, RESOURCE_STATES, SERVICE_STATES
+from hasim.views.timeline_series import Moment
 from tests.plotting.inspection import find_defects, read_texts, read_words
 from tests.support.plot_oracle import read_current
 
@@ -179,6 +182,20 @@ def test_key_on_a_projector_takes_one_row_from_the_lanes(lang: str) -> None:
         plot_recent(play_fenced_split(), figure, (690 / CSS_DPI, 145 / CSS_DPI), lang)
         assert find_defects(figure) == []
     rows = {text.get_position()[1] for text in figure.axes[1].texts if text.get_gid() == "key"}
+    assert len([y for y in rows if y > 0]) == 1
+
+
+@pytest.mark.parametrize("lang", ["en", "ja"])
+def test_key_of_the_fencing_demo_takes_one_row_beside_the_buttons_and_a_link(lang: str) -> None:
+    board = demo("08-fencing", lang=lang)
+    lecture = board.controller.lecture
+    while board.hidden or lecture.position < len(lecture.scenes):
+        lecture.advance()
+    moments = [Moment(board.session.world.time, build_cluster_view(board.session))]
+    with open_figure() as figure:
+        plot_recent(board.session, figure, (675 / CSS_DPI, 136 / CSS_DPI), lang, moments=moments)
+        assert find_defects(figure) == []
+    rows = {text.get_position()[1] for text in figure.axes[1].texts if text.get_gid().partition("|")[0] == "key"}
     assert len([y for y in rows if y > 0]) == 1
 
 
