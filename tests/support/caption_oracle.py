@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from itertools import combinations
 from typing import Any
 
 from hasim.i18n import LANGUAGES
@@ -11,9 +12,9 @@ from hasim.replay.log.steps import Step
 from hasim.session import Session
 from hasim.simulator.stack import World
 from hasim.views.animation import ClusterAnimation, build_animation
-from hasim.views.captions.headline import compose_headline
-from hasim.views.captions.narrative import build_narrative
-from hasim.views.captions.subjects import rank_result
+from hasim.views.captions.claims import CAUSE, RESULT
+from hasim.views.captions.headline import Headline, compose_headline
+from hasim.views.captions.narrative import Narrative, build_narrative
 from tests.support.claim_evidence import Evidence
 
 MAX_WIDTH = 140
@@ -31,17 +32,31 @@ def check_narration(before: World, steps: Sequence[Step], lang: str) -> ClusterA
         assert measure_width(text) <= MAX_WIDTH, text
     times = [before.time, *(event.time for event in events), animation.frames[-1].view.time]
     assert times == sorted(times), events
-    headline = compose_headline(build_narrative(before, steps), lang)
+    narrative = build_narrative(before, steps)
+    headline = compose_headline(narrative, lang)
     assert headline.text in ("", animation.summary)
     assert len(SENTENCE_END.findall(headline.text.removesuffix(headline.reason))) <= 2, headline.text
-    # The results about the subjects lead. Within each rank, the order is that of time.
-    ranked = {}
-    for result in headline.results:
-        ranked.setdefault(rank_result(result, headline.subjects), []).append(result)
-    for sentence in (headline.causes, *ranked.values()):
-        assert list(sentence) == sorted(sentence, key=lambda caption: caption.time), headline.text
+    check_order(headline, narrative)
     Evidence(before, steps).check(animation, headline)
     return animation
+
+
+def check_order(headline: Headline, narrative: Narrative) -> None:
+    """Assert the order of time. Only a subject or a promotion may overtake a result, and only another resource's."""
+    assert list(headline.causes) == sorted(headline.causes, key=lambda cause: cause.time), headline.text
+    triggers = [claim for claim in narrative.claims if claim.priority == CAUSE or claim.matches(("detected", "failed"))]
+    named = {
+        member for claim in triggers for name in claim.resources for member in narrative.context.list_members(name)
+    }
+    assert headline.subjects <= named, headline.text
+    for first, second in combinations(headline.results, 2):
+        if first.time <= second.time:
+            continue
+        is_subject, passes_subject = (not headline.subjects.isdisjoint(each.resources) for each in (first, second))
+        is_new_primary = first.key == "promoted" and second.key != "promoted"
+        assert second.resources, headline.text
+        assert second.priority == RESULT, headline.text
+        assert is_new_primary if is_subject == passes_subject else is_subject, headline.text
 
 
 class NarrationVerifier:

@@ -3,7 +3,11 @@
 import pytest
 
 from hasim import INFINITY, Cluster
-from hasim.views.captions.headline import build_headline
+from hasim.views.captions.claims import RESULT, Claim
+from hasim.views.captions.headline import build_headline, compose_headline
+from hasim.views.captions.narrative import build_narrative
+from hasim.views.captions.subjects import order_results
+from tests.support.input_strategies import start_session
 
 pytestmark = pytest.mark.slow
 
@@ -56,6 +60,29 @@ def test_result_of_the_subject_precedes_the_promotion_that_it_causes(lang):
     assert find_primary(cluster) != old
     assert result.startswith(name)
     assert find_primary(cluster) in result
+
+
+@pytest.mark.filterwarnings("ignore:.* did not move")
+def test_resource_that_was_moved_precedes_one_that_then_failed_to_stop():
+    session = start_session("fenced 2.1")
+    slow = "slow ocf:pacemaker:Dummy params op_sleep=15 op start timeout=30s op stop timeout=10s"
+    for line in (f"primitive app {DUMMY}", f"primitive {slow}", "colocation together inf: slow app"):
+        session.run("node1", f"crm configure {line}")
+        session.settle()
+    before, count = session.world, len(session.history)
+    session.move("app", next(node for node in session.nodes if node not in session.running()["app"]))
+    headline = compose_headline(build_narrative(before, session.history[count:]), "en")
+    assert "slow failed to stop" in headline.text
+    assert headline.subjects == {"app"}
+    assert "app" in headline.results[0].resources
+
+
+def test_result_is_not_told_before_the_join_that_preceded_it():
+    moved = Claim("moved", RESULT, ("other",), ("node1",), time=1)
+    joined = Claim("joined", RESULT, nodes=("node2",), time=2)
+    started = Claim("started", RESULT, ("app",), ("node2",), time=3)
+    assert order_results([moved, joined, started], {"app"}) == [moved, joined, started]
+    assert order_results([moved, started], {"app"}) == [started, moved]
 
 
 def test_move_of_a_primary_is_told_as_a_promotion():

@@ -93,8 +93,8 @@ class Headline:
     """The text of a headline, and the claims in its first two sentences.
 
     `impact` is the closing remark about the website. `is_abridged` is true if
-    the text leaves out earlier episodes. `reason` is the last sentence, if there is one. `subjects` are the
-    primitives that the user acted on.
+    the text leaves out earlier episodes. `reason` is the last sentence, if there is one. The results about the
+    primitives in `subjects` come first.
     """
 
     text: str

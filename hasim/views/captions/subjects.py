@@ -1,14 +1,17 @@
 """Decide which results lead a headline: the resources that the user acted on, and then a new primary."""
 
 from collections.abc import Collection, Sequence
+from itertools import groupby
 
 from hasim.views.captions.claims import CAUSE, RESULT, Claim
 from hasim.views.captions.narrative import Narrative
 
 
 def find_subjects(causes: Sequence[Claim], narrative: Narrative) -> frozenset[str]:
-    """Return the primitives that the last input or failure with a resource was about."""
-    named = [claim for claim in causes if claim.resources and claim.priority >= CAUSE]
+    """Return the primitives of the last input or failure that names any, or else those that had a node fenced."""
+    inputs = [claim for claim in causes if claim.resources and claim.priority == CAUSE]
+    consequences = [claim for claim in causes if claim.resources and claim.priority > CAUSE]
+    named = inputs or consequences
     if not named:
         return frozenset()
     return frozenset(member for name in named[-1].resources for member in narrative.context.list_members(name))
@@ -20,10 +23,17 @@ def rank_result(result: Claim, subjects: Collection[str]) -> tuple[bool, bool]:
 
 
 def order_results(results: Sequence[Claim], subjects: Collection[str]) -> list[Claim]:
-    """Reorder the ordinary results of resources by `rank_result`. The others keep their places."""
-    movable = [result for result in results if result.resources and result.priority == RESULT]
-    ordered = iter(sorted(movable, key=lambda result: rank_result(result, subjects)))
-    return [next(ordered) if result in movable else result for result in results]
+    """Reorder the ordinary results of resources by `rank_result`, but never past another result.
+
+    Otherwise, a resource could seem to start on a node before that node joined.
+    """
+    ordered: list[Claim] = []
+    for is_movable, run in groupby(results, key=lambda result: bool(result.resources) and result.priority == RESULT):
+        neighbors = list(run)
+        if is_movable:
+            neighbors.sort(key=lambda result: rank_result(result, subjects))
+        ordered += neighbors
+    return ordered
 
 
 def find_subject_result(results: Sequence[Claim], subjects: Collection[str]) -> Claim | None:
