@@ -151,3 +151,18 @@ def test_move_that_ties_with_a_preference_is_called_a_tie(lang, word):
     cluster.add_resource("app")
     cluster.add_location("app", "node1", INFINITY)
     assert word in caption(cluster, "move", "app", "node2", lang=lang)
+
+
+@pytest.mark.filterwarnings("ignore:app did not move")
+@pytest.mark.parametrize(("lang", "word"), [("en", "tie: vip prefers node2"), ("ja", "同点です（vip は node2")])
+@pytest.mark.parametrize("is_group", [True, False], ids=["group", "colocation"])
+def test_move_that_ties_with_the_move_of_a_companion_is_called_a_tie(is_group, lang, word):
+    cluster = Cluster(2)
+    cluster.add_resource("vip")
+    cluster.add_resource("app")
+    if is_group:
+        cluster.add_group("web", ["vip", "app"])
+    else:
+        cluster.add_colocation("app", "vip")
+    cluster.move("vip", "node2")
+    assert word in caption(cluster, "move", "app", "node1", lang=lang)

@@ -170,8 +170,10 @@ class DeciderFinder(ReactionWriter):
         deciding, *outweighed = select_deciding(causes)
         details = [Clause(cause.describe(self.lang)) for cause in outweighed]
         clause = self._describe_cause(deciding)
-        if deciding.key == "preferred" and outweighed and clause.brief and not deciding.dependency:
-            clause = clause._replace(brief=translate("brief.preference_tie", self.lang, reason=clause.brief))
+        shares_scores = deciding.dependency is None or deciding.dependency.key == "with"
+        if deciding.key == "preferred" and outweighed and shares_scores:
+            preference = deciding.describe(self.lang, brief=True)  # A caption has no room for the colocation too.
+            clause = clause._replace(brief=translate("brief.preference_tie", self.lang, reason=preference))
         return [clause, *details]
 
     def list_obstacles(self, present: Explanation, triggers: Sequence[Effect] = ()) -> list[Clause]:
