@@ -4,7 +4,7 @@
 singleuser:
   image:
     name: registry.example/hasim # replace with your image, built with repo2docker or from binder/Containerfile
-    tag: "0.3.0"
+    tag: "0.4.0"
   defaultUrl: /lab/tree/hasim-lessons/en/01-failover.ipynb
   startTimeout: 300
   memory:
