@@ -3,6 +3,7 @@
 import codecs
 import warnings
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple
 
 LEGACY_ENCODINGS: Final = ("cp932", "euc_jp", "cp1252")
@@ -54,10 +55,14 @@ def decode_bytes(data: bytes, *, legacy: Sequence[str] = LEGACY_ENCODINGS) -> De
     >>> decode_bytes("予備のノード".encode("cp932"))
     DecodedText(text='予備のノード', legacy_encoding='cp932')
     """
+    # The library takes some UTF-8 with many accents for cp932. Wide encodings of ASCII have NUL.
+    if b"\0" not in data:
+        with suppress(UnicodeDecodeError):
+            return DecodedText(data.decode("utf-8-sig"))
+
     from charset_normalizer import from_bytes
 
-    # The library settles for plausible UTF-8 only once it has tried ASCII too.
-    match = from_bytes(data, cp_isolation=["ascii", "utf_8", "utf_16", "utf_32", *legacy]).best()
+    match = from_bytes(data, cp_isolation=["utf_8", "utf_16", "utf_32", *legacy]).best()
     if match is None:
         raise UnknownEncodingError
     return DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")

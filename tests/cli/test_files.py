@@ -11,6 +11,7 @@ import sys
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from copy import copy, deepcopy
+from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -296,3 +297,10 @@ def test_markdown_in_utf8_is_never_read_as_a_legacy_encoding() -> None:
     paths = [*root.glob("docs/**/*.md"), *root.glob("notebooks/source/*.md")]
     assert paths
     assert [path.name for path in paths if decode_bytes(path.read_bytes()) != (path.read_text("utf-8"), "")] == []
+
+
+def test_roster_in_utf8_is_never_read_as_a_legacy_encoding() -> None:
+    names = [f"{first} {last}" for first in ("Chloé", "Hélène", "Éloïse") for last in ("Gérard", "Côté", "Lévêque")]
+    for chosen in combinations(names, 3):
+        text = "name,login\n" + "".join(f"{name},s100{number}\n" for number, name in enumerate(chosen))
+        assert decode_bytes(text.encode()) == (text, "")
