@@ -285,7 +285,8 @@ class Session(Replay):
         UserWarning
             If lines, failed commands, or Corosync settings were skipped, if a fence agent is unknown, or if the cluster
             will not reach the state that the scheduler predicts for `source`. The warning gives the reason for each
-            difference. Also if a virtual IP address needs a subnet that the given `addresses` do not provide.
+            difference. Also if a virtual IP address needs a subnet that the given `addresses` do not provide, or if
+            the file is not in Unicode.
 
         Examples
         --------

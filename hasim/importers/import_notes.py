@@ -283,6 +283,7 @@ def _iter_attribute_notes(cib: Cib, needs: HostRequirements) -> Iterator[ImportN
 
 
 _WARNING_KEYS: Final = (
+    "encoding",
     "failed",
     "skipped",
     "fencing.omitted",

@@ -23,7 +23,7 @@ def import_config(
     lang: str,
     corosync_conf: str | bytes | PathLike[str] | None = None,
 ) -> ImportedConfig:
-    """Import a configuration that can be simulated, and warn about the lines that were skipped."""
+    """Import a configuration that can be simulated, and warn about skipped lines and a guessed encoding."""
     check_name("language", lang, LANGUAGES, "en")
     data, conf = _read_source(source), None if corosync_conf is None else _read_source(corosync_conf)
     try:
@@ -33,9 +33,9 @@ def import_config(
     except ConfigImportError as error:
         error.args = (error.describe(lang),)
         raise
-    keys = ("failed", "skipped", "fencing.omitted", "fencing.unknown", "corosync.unsupported")
-    if skipped := [note for note in config.notes if note.key in keys]:
-        warnings.warn("\n".join(format_warnings(skipped, lang, runs=False)), stacklevel=3)
+    keys = ("encoding", "failed", "skipped", "fencing.omitted", "fencing.unknown", "corosync.unsupported")
+    if notes := [note for note in config.notes if note.key in keys]:
+        warnings.warn("\n".join(format_warnings(notes, lang, runs=False)), stacklevel=3)
     return config
 
 

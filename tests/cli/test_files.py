@@ -304,3 +304,9 @@ def test_roster_in_utf8_is_never_read_as_a_legacy_encoding() -> None:
     for chosen in combinations(names, 3):
         text = "name,login\n" + "".join(f"{name},s100{number}\n" for number, name in enumerate(chosen))
         assert decode_bytes(text.encode()) == (text, "")
+
+
+def test_imported_configuration_names_a_legacy_encoding() -> None:
+    text = f"# {JAPANESE}\nprimitive app Dummy\nproperty stonith-enabled=false\n"
+    with pytest.warns(UserWarning, match="read as cp932"):
+        Session.from_config(text.encode("cp932"))
