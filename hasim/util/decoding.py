@@ -3,7 +3,6 @@
 import codecs
 import warnings
 from collections.abc import Sequence
-from contextlib import suppress
 from typing import Final, NamedTuple
 
 LEGACY_ENCODINGS: Final = ("cp932", "euc_jp", "cp1252")
@@ -48,24 +47,25 @@ def decode_bytes(data: bytes, *, legacy: Sequence[str] = LEGACY_ENCODINGS) -> De
     Raises
     ------
     UnknownEncodingError
-        If the data is in none of these encodings.
+        If the data is in none of these encodings, or has a NUL character.
 
     Examples
     --------
     >>> decode_bytes("予備のノード".encode("cp932"))
     DecodedText(text='予備のノード', legacy_encoding='cp932')
     """
-    # The library takes some UTF-8 with many accents for cp932. Wide encodings of ASCII have NUL.
-    if b"\0" not in data:
-        with suppress(UnicodeDecodeError):
-            return DecodedText(data.decode("utf-8-sig"))
+    try:
+        decoded = DecodedText(data.decode("utf-8-sig"))  # The library takes some UTF-8 with many accents for cp932.
+    except UnicodeDecodeError:
+        from charset_normalizer import from_bytes
 
-    from charset_normalizer import from_bytes
-
-    match = from_bytes(data, cp_isolation=["utf_8", "utf_16", "utf_32", *legacy]).best()
-    if match is None:
+        match = from_bytes(data, cp_isolation=["utf_16", "utf_32", *legacy]).best()
+        if match is None:
+            raise UnknownEncodingError from None
+        decoded = DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")
+    if "\0" in decoded.text:  # It is binary, or UTF-16 without a byte order mark.
         raise UnknownEncodingError
-    return DecodedText(str(match).removeprefix("\ufeff"), match.encoding if match.encoding in legacy else "")
+    return decoded
 
 
 def decode_saved(data: bytes) -> str:

@@ -20,7 +20,7 @@ from hasim import Session, host_files
 from hasim.cli import main
 from hasim.course.lessons import notebooks
 from hasim.importers import parse_config
-from hasim.util.decoding import decode_bytes, decode_saved
+from hasim.util.decoding import UnknownEncodingError, decode_bytes, decode_saved
 from tests.support.cib_xml import cib, primitive
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="not applicable: needs POSIX links, pipes and modes")
@@ -310,3 +310,10 @@ def test_imported_configuration_names_a_legacy_encoding() -> None:
     text = f"# {JAPANESE}\nprimitive app Dummy\nproperty stonith-enabled=false\n"
     with pytest.warns(UserWarning, match="read as cp932"):
         Session.from_config(text.encode("cp932"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be", "utf-32-le"])
+@pytest.mark.parametrize("name", ["Ann Lee", "Chloé Gérard", "山田 花子"])
+def test_wide_encoding_without_byte_order_mark_is_refused(name: str, encoding: str) -> None:
+    with pytest.raises(UnknownEncodingError):
+        decode_bytes(f"name,login\n{name},s1000\n".encode(encoding))
