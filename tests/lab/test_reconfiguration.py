@@ -36,7 +36,10 @@ def edit(board: Board, change: Callable[[Session], object]) -> None:
 
 
 def take_step(board: Board, draw: random.Random, number: int) -> None:
-    ids = [resource.id for resource in board.session.resources] or ["web"]
+    ids = [resource.id for resource in board.session.resources]
+    if not ids:  # The Board offers only names that exist.
+        edit(board, lambda session: session.add_resource("web"))
+        return
     name, other = draw.choices(ids, k=2)
     node = draw.choice(board.session.nodes)
     new = draw.choice(["web", "site", "db", f"new{number}"])  # A name may come back as another kind of resource.
