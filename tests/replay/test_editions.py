@@ -9,8 +9,9 @@ import pytest
 from hasim import Session, __version__
 from hasim.course import load_task
 from hasim.course.grading.autograde import grade_session
-from hasim.replay.editions import format_checksum, parse_checksum
+from hasim.replay.editions import format_checksum, parse_checksum, set_simulator
 from hasim.replay.files.share_link import decode_link, encode_link
+from hasim.replay.scenarios import build_initial_world
 
 pytestmark = pytest.mark.slow
 
@@ -57,6 +58,13 @@ def test_adopted_session_brings_its_edition():
     assert session._derive(session.replay.header).world.is_first_edition
     session.undo()
     assert not session._derive(session.replay.header).world.is_first_edition
+
+
+@pytest.mark.parametrize("scenario", ["bare", "two-servers", "tutorial"])
+def test_editions_that_share_a_started_cluster_stay_apart(scenario):
+    for is_first_edition in (True, False, True):
+        world = build_initial_world(set_simulator({"scenario": scenario}, is_first_edition=is_first_edition))
+        assert {machine.is_first_edition for machine in world.machines.values()} == {is_first_edition}
 
 
 @pytest.mark.parametrize("is_first_edition", [False, True])

@@ -34,7 +34,6 @@ def build_machines(options: ScenarioOptions) -> dict[str, Machine]:
             second_prefix=network.second_prefix,
             now=options.start,
         )
-        machine = replace(machine, is_first_edition=options.is_first_edition)
         # Attach the shared disks, which every machine sees.
         for path in STORAGE_HOSTS:
             machine = with_device(machine, path)
@@ -63,6 +62,14 @@ def build_world(options: ScenarioOptions, machines: dict[str, Machine], time: in
     )
 
 
+def apply_edition(world: World, options: ScenarioOptions) -> World:
+    """Return a world whose machines follow the edition of the simulator that `options` selects."""
+    if not options.is_first_edition:
+        return world
+    machines = {name: replace(machine, is_first_edition=True) for name, machine in world.machines.items()}
+    return replace(world, machines=machines)
+
+
 def build_bare(options: ScenarioOptions) -> World:
     """Build the ``bare`` scenario."""
-    return build_world(options, build_machines(options))
+    return apply_edition(build_world(options, build_machines(options)), options)

@@ -9,7 +9,7 @@ from hasim.core.cib.ids import find_invalid_ids
 from hasim.core.cib.schema.enumerations import has_legacy_schema
 from hasim.core.cib.schema.integrity import find_schema_violations
 from hasim.core.cib.schema.structure import has_removed_options
-from hasim.replay.scenarios.bare_servers import build_machines, build_world
+from hasim.replay.scenarios.bare_servers import apply_edition, build_machines, build_world
 from hasim.replay.scenarios.config_files import SERVER_STATUS, TUTORIAL_CONFIG, format_corosync_conf
 from hasim.replay.scenarios.header_validation import ScenarioOptions
 from hasim.replay.scenarios.sbd import SbdSetup, enable_sbd, set_start_delay
@@ -138,8 +138,10 @@ def build_tutorial(options: ScenarioOptions) -> World:
 
 def start_cluster(options: ScenarioOptions, dc: str = "", sbd: SbdSetup | None = None) -> World:
     """Return a cached world with running daemons. `dc` is started first so that it wins the election."""
+    # An empty cluster starts alike in both editions, so an earlier release's notebook shares the cached one.
+    empty = replace(options, scenario="", cib=None, configure="", sbd=None, is_first_edition=False)
     with limit_work(inf):  # Counting this work would make the result of a load depend on the cache.
-        return _start_cluster_cached(replace(options, scenario="", cib=None, configure="", sbd=None), dc, sbd)
+        return apply_edition(_start_cluster_cached(empty, dc, sbd), options)
 
 
 @cache_by_value(8)
