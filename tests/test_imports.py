@@ -39,6 +39,11 @@ def test_creating_board_defers_unused_imports() -> None:
     assert list_imported_modules(begin) & {"pandas", "networkx", "jinja2", "rich", *deferred} == set()
 
 
+def test_first_board_of_a_lesson_defers_feedback_and_projects() -> None:
+    imported = list_imported_modules("import hasim.lab.kernel, hasim.lab.magics.predict, hasim.lab.lesson.exercise")
+    assert imported & {"hasim.course.questions.feedback", "hasim.lab.lesson.project_panel"} == set()
+
+
 @pytest.mark.exhaustive
 def test_english_plots_need_neither_pandas_nor_japanese_font() -> None:
     """JupyterLite does not download them for a plot."""

@@ -10,7 +10,6 @@ from hasim.i18n import translate
 from hasim.lab.board import Board
 from hasim.lab.lesson.exercise_controller import FeedbackLevel
 from hasim.lab.lesson.exercise_panel import ExercisePanel
-from hasim.lab.lesson.project_panel import ProjectPanel
 from hasim.lab.lesson.recorded_attempts import find_answered_revision
 
 
@@ -72,6 +71,8 @@ def exercise(
     if not is_board_for_task:
         board = None
     elif board and hints and isinstance(activity, Task):
+        from hasim.lab.lesson.project_panel import ProjectPanel  # Not needed for the first cluster view.
+
         return ProjectPanel(activity, panel_lang, board)
     return ExercisePanel(activity, panel_lang, feedback=feedback, board=board, investigating=not hints)
 

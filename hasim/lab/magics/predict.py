@@ -20,7 +20,6 @@ from hasim.course.learner.record import PREDICTION_PREFIX
 from hasim.course.lessons.cell_parser import ACTIONS, CellSyntaxError, Magic, parse_actions
 from hasim.course.lessons.continuation import Credit
 from hasim.course.questions import quiz
-from hasim.course.questions.feedback import explain_answer
 from hasim.course.questions.predictions import GradedPrediction, Prediction
 from hasim.course.questions.question import KINDS, ClusterQuestion, describe_truth, format_question, list_choices
 from hasim.explain.summary import split_lead
@@ -441,6 +440,8 @@ class PredictionPrompt:
         text = translate(key, lang, fact=describe_truth(self._question, result.truth, lang, session), node=answer)
         before = result.prediction.before
         if color == WRONG and before is not None:
+            from hasim.course.questions.feedback import explain_answer  # Not needed for the first cluster view.
+
             reason = explain_answer(self._question, answer, before, session, lang)
         lead, rest = split_lead(reason, lang)
         return escape(join_sentences([text, lead], lang)) + render_more(escape(rest), lang), color

@@ -95,6 +95,7 @@ class InstallTransaction:
         return (*self.needed, *self.wanted)
 
 
+@cache_by_value(256)
 def version_key(version: str) -> tuple[tuple[int, int | str], ...]:
     """Return a sort key in RPM's version order: digit runs compare as numbers and are newer than letters."""
     parts = re.findall(r"\d+|[A-Za-z]+", version)
@@ -111,9 +112,12 @@ class YumRepository:
 
     def has_package(self, package: Package) -> bool:
         """Return whether the repository has the package and does not exclude it."""
-        return package.repository == self.name and not any(
-            fnmatchcase(package.name, pattern) for pattern in self.exclude
-        )
+        return package.repository == self.name and not _matches_any(package.name, self.exclude)
+
+
+@cache_by_value(1024)
+def _matches_any(name: str, patterns: tuple[str, ...]) -> bool:
+    return any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def list_repositories(files: FileSystem) -> list[YumRepository]:
