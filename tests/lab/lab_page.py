@@ -222,7 +222,8 @@ class LabPage:
 
     def save(self) -> str:
         """Save the notebook and return the content of its file."""
-        self.page.evaluate("async () => { await window.jupyterapp.commands.execute('docmanager:save') }")
+        # Unlike `evaluate`, this times out if a dialog holds up the save.
+        self.page.wait_for_function("() => window.jupyterapp.commands.execute('docmanager:save').then(() => true)")
         return self.read_saved()
 
     def read_saved(self, *texts: str) -> str:

@@ -129,7 +129,8 @@ def test_anywidget_renders_board_for_kernel_without_extension(lab_page: LabPage)
 
 
 @pytest.mark.exhaustive
-def test_opening_notebook_imports_nothing_from_its_folder(lab_page: LabPage, jupyter: browser.NotebookServer) -> None:
+def test_opening_notebook_imports_nothing_from_its_folder(lab_page: LabPage) -> None:
+    jupyter = lab_page.server("jupyter")
     folder = jupyter.folder / "submissions"
     browser.write_notebook(folder / "ann.ipynb", browser.BOARD)
     for name in ("hasim", "ipywidgets", "elementpath"):
