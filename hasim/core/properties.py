@@ -14,6 +14,7 @@ from hasim.core.cib.ids import ElementIdIndex
 from hasim.core.cib.nvset import BOOTSTRAP, unpack_nvpairs
 from hasim.core.cib.rule import RuleContext
 from hasim.core.cib.value_parsing import is_true, parse_boolean
+from hasim.util.caching import cache_by_value
 
 NEWER_NAMES: Final = {
     "stonith-action": "fencing-action",
@@ -83,9 +84,13 @@ def read_properties(cib: Cib, context: RuleContext | None = None) -> dict[str, s
     values = unpack_nvpairs(cib.crm_config, "cluster_property_set", context, first=BOOTSTRAP)
     if not has_older_dc(values):
         return values
-    unknown = list_unknown_properties(cib, values)
-    known = {name: value for name, value in values.items() if name not in unknown}
-    return {name: value for name, value in known.items() if spell_older(name, value) == (name, value)}
+    return dict(_select_older(tuple(values.items()), list_unknown_properties(cib, values)))
+
+
+@cache_by_value(32)
+def _select_older(pairs: tuple[tuple[str, str], ...], unknown: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
+    """Return the names and values that are spelled as before Pacemaker 3.0, without the `unknown` names."""
+    return tuple(pair for pair in pairs if pair[0] not in unknown and spell_older(*pair) == pair)
 
 
 def list_unknown_properties(cib: Cib, values: Mapping[str, str]) -> tuple[str, ...]:

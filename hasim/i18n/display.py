@@ -5,6 +5,7 @@ from typing import Any, Final
 from unicodedata import east_asian_width
 
 from hasim.i18n import translate
+from hasim.util.caching import cache_by_value
 
 UNIT_SECONDS: Final = {"seconds": 1, "minutes": 60, "hours": 3600, "days": 86_400}
 _MIN_COUNTS: Final = {"days": 2, "hours": 2, "minutes": 5}
@@ -23,6 +24,7 @@ def truncate(text: str, limit: int = 120) -> str:
     return text if len(text) <= limit else text[: limit - 1] + "…"
 
 
+@cache_by_value(1024)
 def measure_width(text: str) -> int:
     """Return the length of a text in half-width characters."""
     return sum(2 if east_asian_width(character) in "WF" else 1 for character in text)
