@@ -83,9 +83,9 @@ export function createFitter(diagram: HTMLElement, { size, isTight }: Layout) {
       return Math.max(0, ...full.map((card) => card.scrollHeight + CARD_EDGE_PX)) / size;
     },
 
-    /** Leave out what the caption also says, and return whether everything fits. */
+    /** Put titles on one line, leave out what the caption also says, and return whether everything fits. */
     dropDetails() {
-      full = reduce(full, ["bare"]);
+      full = reduce(full, ["low-title", "bare"]);
       const isFooterCut = footer && footer.scrollWidth > footer.clientWidth + 1;
       return !full.length && !stopped.some(overflows) && !isFooterCut;
     },

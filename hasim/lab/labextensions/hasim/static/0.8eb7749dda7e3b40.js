@@ -802,6 +802,8 @@
 /* A shared disk is wide. It may take more lines beside the placement graph, and in Japanese, whose labels are wider. */
 .hasim-large .hasim-cluster-view .hasim-devices:has(> .disk) { gap: .3em; }
 .hasim-large:has(.hasim-shows-placement) .hasim-device.disk, .hasim-large .hasim-diagram:lang(ja) .hasim-device.disk { flex: initial !important; overflow-wrap: anywhere; }
+/* A long name wraps, so that the back row can read it. It gets smaller only on a card that lacks the height. */
+.hasim-large .hasim-node:not(.low-title) > .hasim-node-header { --hasim-title-scale: 1; }
 `,""]),i.d(e,{},{A:o})},135(a,e,i){var t=i(114),s=i.n(t),r=i(115),o=(i.n(r))()(s());o.push([a.id,`/* CodeMirror detects wrapping from the computed style. */
 .hasim-notebook .jp-Cell .jp-InputArea .cm-content { white-space: break-spaces; overflow-wrap: anywhere; flex-shrink: 1; }
 .hasim-notebook :is(.jp-MarkdownOutput pre > code, .jp-OutputArea-output pre) {
