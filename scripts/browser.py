@@ -29,8 +29,11 @@ WIDGET_FAILURE = re.compile(
     r"|(Type|Reference|Range)Error(?!: (Failed to fetch|NetworkError))"
 )
 """Matches the errors that ipywidgets, Lumino and hasim catch and only log."""
-NOTEBOOK_7_ERROR = re.compile(r"\(reading 'schema'\)\s+at \S+/static/notebook/")
-"""Matches an error that Notebook 7's own code raises at every start."""
+JUPYTER_ERROR = re.compile(r"\(reading 'schema'\)\s+at \S+/static/notebook/|\(reading 'id'\)\s+at \w+\._runOnIdleTime ")
+"""Matches the harmless errors of Jupyter's own code.
+
+Notebook 7 raises one at every start. The other occurs if a cell is replaced while it is rendered in the background.
+"""
 CHROMIUM_FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -220,7 +223,7 @@ def collect_errors(page: Any, errors: list[str]) -> None:
     """Append every uncaught error and every failure of a widget in the page to `errors`."""
 
     def add(text: str) -> None:
-        if not NOTEBOOK_7_ERROR.search(text):
+        if not JUPYTER_ERROR.search(text):
             errors.append(text)
 
     def check(message: Any) -> None:
