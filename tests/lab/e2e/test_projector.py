@@ -16,7 +16,9 @@ PROJECTOR = {"width": 1280, "height": 720}
 MIN_FONT_SIZE_PX = 20
 
 FIND_CLIPPED_ELEMENTS = """async (smallest) => {
-  await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))));
+  const paint = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+  await paint();
+  await paint();
   const board = [...document.querySelectorAll(".hasim-large")].find((each) => each.clientHeight);
   const cut = [];
   const all = (selector) => [...board.querySelectorAll(selector)].filter((each) => each.offsetParent);
@@ -48,6 +50,7 @@ FIND_CLIPPED_ELEMENTS = """async (smallest) => {
     (each) => getComputedStyle(each).overflowY === "auto" && each.scrollHeight > each.clientHeight + 2));
   do {
     board.querySelector(".hasim-step-next").click();
+    await paint();  // If the cards have grown, the plot learns its new size only now.
     look();
   } while (board.querySelector(".hasim-step-counter").textContent.includes("/"));
   const names = new Set(cut.map((each) => each.textContent));
