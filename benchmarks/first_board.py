@@ -45,6 +45,7 @@ def measure_seconds(python: str, name: str, *arguments: str) -> float:
     with tempfile.TemporaryDirectory() as folder:
         path = shutil.copy(STORED / name, folder)
         environment = os.environ | {"JPY_SESSION_NAME": path, "HASIM_AUTOSAVE": "on", "PYTHONPATH": ""}
+        environment.pop("VIRTUAL_ENV", None)  # IPython would add its packages to the other installation.
         output = subprocess.check_output([python, "-c", SCRIPT, *arguments], cwd=folder, env=environment, text=True)
     return float(output.splitlines()[-1])
 

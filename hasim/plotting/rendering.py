@@ -17,7 +17,7 @@ from threading import RLock
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from hasim.plotting.timeline_page import TimelinePage
-from hasim.util.caching import CACHES_ARE_ON
+from hasim.util.caching import CACHES_ARE_ON, cache_by_value
 from hasim.views.palette import LIGHT, Palette
 
 if TYPE_CHECKING:
@@ -72,7 +72,7 @@ def open_figure(size: tuple[float, float] | None = None, palette: Palette = LIGH
 @contextmanager
 def _apply_style(palette: Palette) -> Iterator[None]:
     with RENDER_LOCK:
-        from matplotlib import rc_context, rcParams, rcParamsDefault
+        from matplotlib import rc_context, rcParams
 
         settings: dict[Any, Any] = {
             "font.size": 9,
@@ -89,9 +89,16 @@ def _apply_style(palette: Palette) -> Iterator[None]:
             "axes.edgecolor": palette.border,
         }
         # Validating all defaults, as the style "default" does, would take a tenth of the time of a Board's plots.
-        changed = {key: value for key, value in rcParamsDefault.items() if key != "backend" and rcParams[key] != value}
+        changed = {key: value for key, value in _read_default_style().items() if rcParams[key] != value}
         with rc_context(changed | settings):
             yield
+
+
+@cache_by_value(1)
+def _read_default_style() -> dict[Any, Any]:
+    from matplotlib import rcParamsDefault
+
+    return {key: rcParamsDefault[key] for key in rcParamsDefault if key != "backend"}
 
 
 def encode_figure(

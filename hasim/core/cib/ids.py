@@ -11,10 +11,11 @@ _START: Final = (
     "A-Z_a-z\u00c0-\u00d6\u00d8-\u00f6\u00f8-\u02ff\u0370-\u037d\u037f-\u1fff\u200c\u200d\u2070-\u218f\u2c00-\u2fef"
     "\u3001-\ud7ff\uf900-\ufdcf\ufdf0-\ufffd\U00010000-\U000effff"
 )
-_NAME: Final = rf"[{_START}][{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]*"
+_LATER: Final = "0-9.\u00b7\u0300-\u036f\u203f\u2040-"
+_NAME: Final = f"(?![{_LATER}])[{_START}{_LATER}]+"
 """An NCName as defined by "Namespaces in XML 1.0". It is slow to compile, so that is left to its first use."""
 
-_OTHER: Final = rf"[^{_START}0-9.\u00b7\u0300-\u036f\u203f\u2040-]"
+_OTHER: Final = f"[^{_START}{_LATER}]"
 
 FREE_FORM_ID_TAGS: Final = frozenset({"node", "acl_target", "resource_ref", "obj_ref", "role", "role_ref"})
 """Elements whose `id` attribute is free text or a reference to another element."""
