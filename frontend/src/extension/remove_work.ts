@@ -7,6 +7,7 @@ import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createNotice } from "../dom";
 import type { RemovalReport } from "../generated/messages";
+import { afterLoading } from "../private_api";
 import { DELETED_CELLS_KEY, hasWork, parseNotebook, removeWork, restoreWork } from "./backup_content";
 import { MESSAGES } from "./backup_messages";
 import { deleteCopies, listCopies } from "./backup_store";
@@ -31,7 +32,11 @@ class WorkRemover {
     private readonly panel: NotebookPanel,
     private readonly connection: Connection,
     private readonly resume: () => Promise<void>,
-  ) {}
+  ) {
+    afterLoading(panel.context.model, () => {
+      this.hadOutputs = false; // an update can close every task, and the learner has then cleared nothing
+    });
+  }
 
   get messages() {
     return MESSAGES[getLanguage(this.panel)];

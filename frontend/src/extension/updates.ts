@@ -4,11 +4,13 @@ import type { ICell, INotebookContent, IOutput } from "@jupyterlab/nbformat";
 import type { NotebookPanel } from "@jupyterlab/notebook";
 import { Widget } from "@lumino/widgets";
 import { createButton, createNotice } from "../dom";
+import type { RecordData } from "../generated/messages";
 import { TEXTS } from "../texts";
 import type { Connection } from "./connection";
 import { type LessonFlow, readProgress } from "./lesson_flow";
 import { showCell } from "./notebook_state";
 import { getLanguage } from "./notebooks";
+import { RECORD_KEY } from "./record_state";
 
 const BASE_KEY = "hasim_base";
 const NOTE_KEY = "hasim_update";
@@ -79,8 +81,11 @@ export class LessonUpdater {
       outputs.push(output);
       return { output_type: "reference", index: outputs.length - 1, data: Object.keys(output.data ?? {}) };
     });
-    const metadata = { hasim, hasim_language, [BASE_KEY]: base };
+    // The answers say which tasks have been passed. This part of the record must not come back in place of the whole.
+    const { version, answers } = (content.metadata[RECORD_KEY] ?? {}) as Partial<RecordData>;
+    const metadata = { hasim, hasim_language, [BASE_KEY]: base, [RECORD_KEY]: { version, answers } };
     const update = await this.connection.request("update_lesson", path, { cells, metadata });
+    delete update?.metadata[RECORD_KEY];
     if (!update?.cells) return update;
     return { ...update, cells: mapOutputs(update.cells, ({ index }) => outputs[index as number]) };
   }

@@ -180,12 +180,37 @@ def test_exam_task_that_has_changed_reopens_with_its_work(lab_page: LabPage, tmp
     commands = [data["run"] for _, data in parse_session_file(saved)[1] if "run" in data]
     with launch(lab_page, install(source, tmp_path, name), name) as opened:
         page = opened.page
-        wait_for_tabs(page, 1, "Task 3")
-        cell = reach_cell(page, "task-1")
-        assert cell.get_attribute("data-hasim-note")
-        cell.locator(".hasim-run").click()
-        wait_for_tabs(page, 2, "Task 1")
+        page.locator(".hasim-updated").wait_for()
+        wait_for_rest(page)
+        assert page.locator(".hasim-remove-work").count() == 0  # The update has closed all tasks, not the learner.
+        for count, number in enumerate((3, 1), 1):
+            cell = reach_cell(page, f"task-{number}")
+            assert cell.get_attribute("data-hasim-note")
+            cell.locator(".hasim-run").click()
+            wait_for_tabs(page, count, f"Task {number}")
         assert commands[-1] in browser.evaluate_in_kernel(page, LAST_COMMANDS)
+        reach_cell(page, "task-3").locator(LIVE_CARD).get_by_text(translate("exercise.passed", "en")).wait_for()
+        opened.save_screenshot("changed-exam")
+
+
+def test_passed_step_that_has_changed_is_not_asked_again(lab_page: LabPage, tmp_path: Path) -> None:
+    name = "en/01-failover.ipynb"
+    source = RELEASES / "0.1.0-dd54e6227"
+    stored = json.loads((source / name).read_bytes())
+    with launch(lab_page, install(source, tmp_path, name), name) as opened:
+        page = opened.page
+        page.locator(".hasim-updated").wait_for()
+        page.wait_for_selector(LIVE_BOARD)
+        wait_for_rest(page)
+        opened.save_screenshot("changed-step")
+        assert page.locator(".hasim-show-changed").count() == 0
+        assert reach_cell(page, "kill-2").get_attribute("data-hasim-state") == "finished"
+        opened.save()
+        saved = json.loads(opened.path.read_bytes())
+    assert saved["metadata"][BASE_KEY]["kill-2"] != stored["metadata"][BASE_KEY]["kill-2"]
+    before, after = map(NotebookRecord.from_notebook, (stored, saved))
+    assert before.sessions.keys() <= after.sessions.keys()
+    assert before.answers.items() <= after.answers.items()
 
 
 @pytest.mark.exhaustive
