@@ -92,7 +92,7 @@ def _build_base_system(dialect: Dialect, os: OsProfile, now: float) -> Machine:
 
 def _list_optional_packages(dialect: Dialect) -> set[str]:
     """Return the distribution's cluster packages, which are not installed initially."""
-    ours = {package.name for package in get_catalog(dialect) if package.repository == "pacemaker"}
+    ours = {package.name for package in get_catalog(dialect, DEFAULT_PROFILE) if package.repository == "pacemaker"}
     return ours | {PCS, SBD}
 
 

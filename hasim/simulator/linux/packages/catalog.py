@@ -42,7 +42,7 @@ CLUSTER_PACKAGES = ("pacemaker-all",)
 
 
 @cache
-def get_catalog(dialect: Dialect, os: OsProfile = DEFAULT_PROFILE) -> tuple[Package, ...]:
+def get_catalog(dialect: Dialect, os: OsProfile) -> tuple[Package, ...]:
     """Return all packages of a dialect and OS profile. Packages in the "base" repository form the base system."""
     cluster = list(_iter_cluster_packages(dialect, os))
     if os.is_stock:  # Keep only the latest version of each package, which the simulated tools report.
@@ -173,5 +173,6 @@ def _list_repository_packages(dialect: Dialect) -> list[Package]:
 
 def get_repository_rpm(dialect: Dialect) -> tuple[str, str]:
     """Return the file name and the text of the repository package's RPM file."""
-    package = next(candidate for candidate in get_catalog(dialect) if candidate.name == REPOSITORY_PACKAGE)
+    catalog = get_catalog(dialect, DEFAULT_PROFILE)
+    package = next(candidate for candidate in catalog if candidate.name == REPOSITORY_PACKAGE)
     return f"{package.full_name}.rpm", format_rpm(package)
