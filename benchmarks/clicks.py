@@ -60,7 +60,7 @@ def main() -> None:
                 print(f"{name:10}{'refused':>20}")
                 continue
             pairs = zip(list_medians(own[name]), list_medians(other[name]), strict=True)
-            print(f"{name:10}" + "".join(f"{new:8.0f}{old:6.0f}{old / new:6.1f}" for new, old in pairs), flush=True)
+            print(f"{name:10}" + "".join(f"{new:8.0f}{old:6.0f}{old / new:6.2f}" for new, old in pairs), flush=True)
 
 
 def list_medians(rows: list[tuple[float, float]]) -> list[float]:

@@ -18,7 +18,7 @@ STORED = Path(__file__).resolve().parents[1] / "tests" / "data" / "releases" / "
 CASES = {
     "New lesson": ("en/01-failover.ipynb", "new", "start"),
     "Reopened lesson": ("en/01-failover.ipynb", "reopened", "start"),
-    "Reopened exam": ("en/23-exam.ipynb", "reopened", "start", "task-3"),
+    "Reopened exam": ("en/23-exam.ipynb", "reopened", "start", "task-1"),
 }
 SCRIPT = """\
 import json, os, sys, time
