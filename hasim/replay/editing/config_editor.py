@@ -167,7 +167,7 @@ class ConfigEditor:
         wanted_tools = self._call.get("tools") or session.replay.tools or CRM
         tools = choose_installed_tools(session.world, node, wanted_tools)
         lacks_device = read_property(cib, "fencing") and not has_fence_device(cib)
-        if tools == CRM and (lacks_device or any(check_resources(cib, session.world.dialect))):
+        if tools == CRM and (lacks_device or check_resources(cib, session.world.dialect)):
             tools = LOW  # crmsh refuses to commit such a configuration, even if the change is unrelated.
         language = CommandLanguage.LOW_LEVEL if tools == LOW else CommandLanguage(tools)
         for command in generate_commands(self.cib, cib, language, session.world.dialect):

@@ -4,6 +4,7 @@ The messages are those of each release, but 3.0 has the function names of 2.1.5.
 The real program repeats a message whenever it reads the setting again. Here, each appears once for each instance.
 """
 
+from collections import deque
 from collections.abc import Iterator
 
 from hasim.core.cib import Cib, Dialect, Element
@@ -18,6 +19,7 @@ from hasim.core.scheduler.unpack.cib import unpack_cluster
 from hasim.core.scheduler.unpack.resources import UNIQUE_CLONE_CLASSES
 from hasim.core.scheduler.working_set import WorkingSet
 from hasim.simulator.tools.pacemaker.verify_meta_attributes import Issue, get_defaults, get_pairs
+from hasim.util.caching import make_recent_results
 
 _ONE_PER_NODE = "for {id} because anonymous clones support only one instance per node"
 _IGNORED_NODE_MAX = {
@@ -31,11 +33,23 @@ _CANNOT_FENCE = {
     Dialect.V2_1: "Resetting 'on-fail' for operation '{id}_{task}_{interval}' " + _TO_STOP,
     Dialect.V3_0: "Resetting 'on-fail' for {task} of {id} " + _TO_STOP,
 }
+_LAST_CHECK: deque[tuple[Element, Dialect, tuple[Issue, ...]]] = make_recent_results(1)
+"""A method of a session checks its change before the command does."""
 
 
-def check_resources(cib: Cib, dialect: Dialect) -> Iterator[Issue]:
+def check_resources(cib: Cib, dialect: Dialect) -> tuple[Issue, ...]:
     """Check the resources of a schema-valid configuration."""
-    cluster = unpack_cluster(cib.with_section(Element("status")), now=0)
+    cib = cib.with_section(Element("status"))
+    for root, checked_dialect, issues in tuple(_LAST_CHECK):
+        if checked_dialect is dialect and root == cib.root:
+            return issues
+    issues = tuple(_iter_resource_issues(cib, dialect))
+    _LAST_CHECK.append((cib.root, dialect, issues))
+    return issues
+
+
+def _iter_resource_issues(cib: Cib, dialect: Dialect) -> Iterator[Issue]:
+    cluster = unpack_cluster(cib, now=0)
     for element in cib.resources.all("clone", "master"):
         yield from _check_clone(cluster, element, dialect)
     for top in cluster.resources:
